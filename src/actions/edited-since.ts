@@ -1,5 +1,5 @@
 /** Finds files that somebody edited on the nodes while the admin read the plan or waited for the lock, before an apply overwrites them. */
-import { type Element, sha256Of } from '../plan/element.ts';
+import { type Element, sha256Of, withPrograms } from '../plan/element.ts';
 import { observe } from '../work/observe.ts';
 import type { ActionContext } from './action-context.ts';
 import { knownAgents } from './known-agents.ts';
@@ -16,8 +16,8 @@ export const editedSince = async (
   const nodes = new Map([...hosts].filter(([name]) => observed.has(name)));
   const now = await observe(nodes, desired, context.signal, library);
   return [...now]
-    .flatMap(([node, { elements }]) => {
-      const before = observed.get(node)?.elements ?? new Map<string, Element>();
+    .flatMap(([node, seen]) => {
+      const [before, elements] = [withPrograms(observed.get(node)?.elements ?? new Map()), withPrograms(seen.elements)];
       return [...new Set([...before.keys(), ...elements.keys()])].flatMap((id) => {
         const [old, present] = [before.get(id), elements.get(id)];
         const path = pathOf(old) ?? pathOf(present);

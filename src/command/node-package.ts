@@ -22,12 +22,13 @@ export const packageDigest = (): string =>
       .join(''),
   ));
 
-/** Also for machines that are not nodes. */
-export const installPackage = (programs = programsFolder): Command => {
+/** Also for machines that are not nodes. @param byName programs that come with it. Each gets a link in the folder */
+export const installPackage = (programs = programsFolder, byName: Texts = {}): Command => {
   const texts = packageTexts();
+  const own = Object.fromEntries(Object.entries(byName).map(([name, text]) => [`programs/${name}`, text]));
   const words = ['install', packageFolder(programs), packageDigest()];
   const install = command('python3', '-I', '-c', texts['relais/install.py'] ?? '', ...words);
-  return { ...withTimeout(withStdin(install, JSON.stringify(texts)), 300_000), name: 'install-package' };
+  return { ...withTimeout(withStdin(install, JSON.stringify({ ...texts, ...own })), 300_000), name: 'install-package' };
 };
 
 /** The text of a program that runs `main` of an installed module. @param module below the package: `compose.stack` */

@@ -40,7 +40,7 @@ const subjectsOf = ({ title, change, detail = [] }: Difference): readonly Subjec
   if (title.startsWith(authkeyPath)) return [{ name: 'the key of the cluster', change, rank: 'third' }];
   // The record has the names of the packages.
   if (title.startsWith('packages: ')) return [{ name: 'packages', change, rank: 'third' }];
-  if (/^\/usr\/(?:local\/lib|lib\/ocf\/resource\.d)\/relais\//.test(title))
+  if (/^the programs of relais |^\/usr\/(?:local\/lib|lib\/ocf\/resource\.d)\/relais\//.test(title))
     return [{ name: 'programs of relais', change, rank: 'third' }];
   return [{ name: title, change, rank: 'third' }];
 };

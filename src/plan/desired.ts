@@ -19,6 +19,7 @@ import { closedOnNode, subjects } from '../subjects/subject-list.ts';
 import { desiredCorosync } from './desired-corosync.ts';
 import type { Element, Expansion } from './element.ts';
 import { kindOf } from './elements/element-kind-list.ts';
+import { packPrograms } from './elements/node-package.ts';
 import { type Origins, originsOf } from './origins.ts';
 import { ownershipTag } from './ownership-tag.ts';
 import type { State } from './state.ts';
@@ -36,6 +37,7 @@ const nodeElements = (config: ClusterConfig, node: NodeConfig, expansion: Expans
   const names = { ...about, kind: 'block', label: config.cluster, lines } as const;
   const openings = subjects.flatMap((subject) => subject.openings?.(config, node) ?? []);
   const closed = closedOnNode(config, openings, about);
+  const ofSubjects = expansion.elements.filter((element) => element.node === node.name);
   const packages = [
     ...new Set([...clusterPackages, ...expansion.packages, ...(closed.length > 0 ? ['nftables'] : [])]),
   ];
@@ -53,7 +55,6 @@ const nodeElements = (config: ClusterConfig, node: NodeConfig, expansion: Expans
         ...openings,
       ],
     },
-    ...closed,
     {
       ...about,
       kind: 'file',
@@ -65,7 +66,7 @@ const nodeElements = (config: ClusterConfig, node: NodeConfig, expansion: Expans
       of: 'corosync',
     },
     { ...about, kind: 'authkey', sha256: '', mode: 0o400, owner: 'root:root' },
-    ...expansion.elements.filter((element) => element.node === node.name),
+    ...packPrograms(node.name, config.place, [...closed, ...ofSubjects]),
     { ...about, kind: 'unit', unit: 'corosync.service', enabled: true, active: true },
     ...subjects.flatMap(({ unitsBeforePacemaker }) => unitsBeforePacemaker?.(config, node) ?? []),
     { ...about, kind: 'unit', unit: 'pacemaker.service', enabled: true, active: true, start: 'with quorum' },

@@ -224,11 +224,21 @@ export interface ClockElement extends OnNode {
   readonly service: string;
 }
 
-/** The Python package with the programs of relais. */
+/** The Python package of relais, with the programs that this node needs. */
 export interface NodePackageElement extends OnNode {
   readonly kind: 'node-package';
+  /** Of its modules; '' if there are none. */
   readonly digest: string;
+  /** Each path is a link into the package. */
+  readonly programs: readonly FileElement[];
 }
+
+/** Adds the programs of the package as files. The record names each, so that an apply can remove one, and status can tell which was changed. */
+export const withPrograms = (elements: ReadonlyMap<string, Element>): ReadonlyMap<string, Element> => {
+  const found = elements.get('node-package');
+  const programs = found?.kind === 'node-package' ? found.programs : [];
+  return new Map([...elements, ...programs.map((each) => [`file ${each.path}`, each] as const)]);
+};
 
 export type Element =
   | NodePackageElement

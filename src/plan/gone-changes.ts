@@ -10,6 +10,7 @@ import type { Element } from './element.ts';
 import type { Change } from './element-kind.ts';
 import { takeBlockAway } from './elements/block.ts';
 import { kindOf } from './elements/element-kind-list.ts';
+import { isProgramLink } from './elements/node-package.ts';
 import { removeContent } from './elements/site-content.ts';
 import { type Staying, siteNames, siteStops } from './gone-sites.ts';
 import { primitivesOf } from './impact/parts.ts';
@@ -42,7 +43,7 @@ export const goneChanges = (
       const seen = observed?.elements.get(id);
       const last = observed?.applied?.elements[id];
       if (seen === undefined) return [];
-      const asItWas = last === undefined || last === elementDigest(seen);
+      const asItWas = last === undefined || last === elementDigest(seen) || isProgramLink(seen);
       const what = removal(element, seen, asItWas, desired);
       const stops = element.kind === 'file' ? siteStops(element.path, observed?.applied, staying) : undefined;
       return what === undefined ? [] : [goneChange(id, element, what, asItWas, stops)];

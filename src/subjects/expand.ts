@@ -1,5 +1,4 @@
 /** Expands what the subjects of a file need to Pacemaker objects and to elements of the nodes. */
-import { packageDigest } from '../command/node-package.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import type { Expansion } from '../plan/element.ts';
 import { agentFiles } from './agent-files.ts';
@@ -18,8 +17,6 @@ export const expand = (config: ClusterConfig, content: ControllerContent = witho
 const elementsOf = (config: ClusterConfig, content: ControllerContent): Expansion['elements'] => {
   const inventory = inventoryOf(config);
   return config.nodes.flatMap((node) => [
-    // Before the programs that start its modules.
-    { kind: 'node-package', node: node.name, origin: config.place, digest: packageDigest() } as const,
     ...agentFiles(config, node),
     ...subjects.flatMap(({ elements }) => elements?.(config, node, content, inventory) ?? []),
   ]);

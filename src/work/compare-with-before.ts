@@ -1,6 +1,6 @@
 /** Compares the nodes after an undo with what was read before the apply. "As before" is a result, not a hope. */
 import type { ClusterConfig } from '../config/cluster-config.ts';
-import type { Element, UnitElement } from '../plan/element.ts';
+import { type Element, type UnitElement, withPrograms } from '../plan/element.ts';
 import { configurationDigest, liveCib } from '../plan/live-cib.ts';
 import type { Observed, ObservedNode } from '../plan/observed.ts';
 import { elementDigest } from '../plan/record/made.ts';
@@ -22,12 +22,15 @@ const cibOf = (config: ClusterConfig, observed: Observed): string => {
 };
 
 const differencesOf = (before: ObservedNode, now: ObservedNode): readonly string[] => {
-  const ids = [...new Set([...before.elements.keys(), ...now.elements.keys()])].toSorted();
+  const [former, present] = [withPrograms(before.elements), withPrograms(now.elements)];
+  const ids = [...new Set([...former.keys(), ...present.keys()])].toSorted();
   return [
     // Where there was no cluster, the package has brought its own file.
     ...(['', now.corosyncConf].includes(before.corosyncConf) ? [] : ['/etc/corosync/corosync.conf']),
     ...ids.flatMap((id) => {
-      const [then, seen] = [before.elements.get(id), now.elements.get(id)];
+      const [then, seen] = [former.get(id), present.get(id)];
+      // A rollback keeps new agents: see backupTargetsOf in history/journal.ts.
+      if (then === undefined && seen?.kind === 'file' && isAgentFile(seen.path)) return [];
       const what = nameOf(then ?? seen);
       return what === undefined || stateOf(then) === stateOf(seen) ? [] : [what];
     }),
@@ -38,8 +41,6 @@ const differencesOf = (before: ObservedNode, now: ObservedNode): readonly string
 const nameOf = (element: Element | undefined): string | undefined => {
   switch (element?.kind) {
     case 'file':
-      // A rollback keeps new agents: see backupTargetsOf in history/journal.ts.
-      return isAgentFile(element.path) ? undefined : element.path;
     case 'link':
     case 'block':
       return element.path;

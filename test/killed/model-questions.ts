@@ -84,10 +84,16 @@ const queries = new Map<string, (node: ModelNode, words: readonly string[], clus
     }),
   ],
   [
-    queryOf({ ...on, kind: 'node-package', digest: '' }),
-    ({ files }, [link = '']) => {
+    queryOf({ ...on, kind: 'node-package', digest: '', programs: [] }),
+    ({ files }, [link = '', ...paths]) => {
       const entry = files.get(link);
-      return { stdout: entry?.kind === 'link' ? entry.target : '' };
+      if (entry?.kind !== 'link') return {};
+      const version = `${posix.dirname(link)}/${entry.target}`;
+      const programs = paths.flatMap((path) => {
+        const text = files.get(`${version}/programs/${posix.basename(path)}`);
+        return files.has(path) && text?.kind === 'file' ? `755 root:root ${path}\n${text.content}  ${path}\n` : [];
+      });
+      return { stdout: `modules ${entry.target.slice(0, 64)}  -\n${programs.join('')}` };
     },
   ],
   [queryOf({ ...on, kind: 'clock', service: '' }), () => ({ stdout: "the host's\n" })],

@@ -1,4 +1,5 @@
 /** What the commands of an apply do to a node of the model: acts come as effects in their order. */
+import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
 import type { Command } from '../../src/command/command.ts';
 import { saveToDiskInShell } from '../../src/command/save-to-disk.ts';
@@ -33,6 +34,15 @@ const remove = ({ files }: ModelNode, which: (path: string) => boolean): void =>
   for (const path of [...files.keys()].filter(which)) files.delete(path);
 };
 
+const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');
+
+/** The names and digests of the programs that come with the package. They follow the modules. */
+const programsIn = (json: string): readonly (readonly [string, string])[] =>
+  Object.entries<string>(JSON.parse(`{${json.slice(json.indexOf('"programs/'))}`)).map(([name, text]) => [
+    name,
+    sha256(text),
+  ]);
+
 interface Tool {
   /** Words that no other command has. */
   readonly words: string | RegExp;
@@ -50,9 +60,19 @@ interface Tool {
 const tools: readonly Tool[] = [
   {
     words: 'def compile_missing(',
-    runStep: ({ node: { files }, words }) => {
-      const [top = '', target = ''] = words.slice(-2);
-      return { effects: [() => void files.set(`${top}/current`, { kind: 'link', target })] };
+    runStep: ({ node: { files }, words, stdin }) => {
+      const [top = '', digest = ''] = words.slice(-2);
+      const programs = programsIn(stdin);
+      const target = `${digest}-${sha256(JSON.stringify(programs))}`;
+      const link = (path: string, to: string) => () => void files.set(path, { kind: 'link', target: to });
+      const linkAll = (some: typeof programs) => () => {
+        for (const [name] of some) link(`${posix.dirname(top)}/${posix.basename(name)}`, `python/current/${name}`)();
+      };
+      const write = (): void => {
+        for (const [name, content] of programs)
+          files.set(`${top}/${target}/${name}`, { kind: 'file', content, mode: 0o755, owner: 'root:root' });
+      };
+      return { effects: [write, link(`${top}/current`, target), linkAll(programs.slice(0, 2)), linkAll(programs)] };
     },
   },
   {

@@ -12,7 +12,7 @@ import { cibToCrm } from '../../src/extras/import/crmsh/from-cib/cib-to-crm.ts';
 import { printCrm } from '../../src/extras/import/crmsh/print/print-crm.ts';
 import { arbiterState } from '../../src/plan/arbiter-state.ts';
 import { desiredState } from '../../src/plan/desired.ts';
-import type { Element } from '../../src/plan/element.ts';
+import type { Element, FileElement } from '../../src/plan/element.ts';
 import { withoutContent } from '../../src/subjects/service-kind.ts';
 
 const files = readdirSync(import.meta.dirname).filter((name) => name.endsWith('.yaml'));
@@ -27,6 +27,8 @@ const textOfElement = (id: string, { kind: _kind, node: _node, origin: _origin, 
     ((element.mode & 0o111) !== 0 ||
       ('path' in element && /^\/usr\/(local\/lib\/relais|lib\/ocf)\//.test(element.path)));
   const fields = Object.entries(element).flatMap(([name, value]) => {
+    if (name === 'programs' && id === 'node-package')
+      return (value as readonly FileElement[]).map((each) => `  ${path.basename(each.path)}`).toSorted();
     if (value === undefined || id.endsWith(` ${value}`) || name === 'make' || id === 'node-package') return [];
     if (name === 'content' && isProgram) return [];
     if (name === 'mode') return [`  mode: ${Number(value).toString(8)}`];

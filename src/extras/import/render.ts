@@ -18,7 +18,7 @@ import { writeSections } from '../../pacemaker/write-sections.ts';
 import { advise, type Unadvised } from '../../plan/agents/advise.ts';
 import { desiredState, wantedConfiguration } from '../../plan/desired.ts';
 import { desiredCorosync } from '../../plan/desired-corosync.ts';
-import type { Element } from '../../plan/element.ts';
+import { type Element, withPrograms } from '../../plan/element.ts';
 import { seedCib } from '../../plan/seed-cib.ts';
 import type { State } from '../../plan/state.ts';
 import { expand } from '../../subjects/expand.ts';
@@ -113,7 +113,7 @@ const notAdvised = (unadvised: readonly Unadvised[]): Diagnostic =>
 const filesText = ({ nodes }: State): string => {
   const pieces = new Map<string, string[]>();
   for (const [node, elements] of nodes) {
-    for (const element of elements.values()) {
+    for (const element of withPrograms(elements).values()) {
       const piece = pieceOf(element);
       if (piece === undefined) continue;
       const on = pieces.get(piece);

@@ -11,7 +11,7 @@ import type { Configuration } from '../../formats/cib/model/cib.ts';
 import type { Resource } from '../../formats/cib/model/resources.ts';
 import type { TakesEffect } from '../../formats/corosync/known-keys.ts';
 import { cibEdits } from '../cib-edits.ts';
-import type { Element } from '../element.ts';
+import { type Element, withPrograms } from '../element.ts';
 import { ownedIn } from '../ownership-tag.ts';
 import { seedCib } from '../seed-cib.ts';
 import { elementOf, type Made, readMade } from './made.ts';
@@ -151,5 +151,6 @@ export const goneElements = (
   place: Place | undefined = [...desired.values()][0]?.origin,
 ): readonly Element[] => {
   if (applied === undefined || place === undefined) return [];
-  return Object.entries(applied.made).flatMap(([id, made]) => (desired.has(id) ? [] : [elementOf(made, node, place)]));
+  const needed = withPrograms(desired);
+  return Object.entries(applied.made).flatMap(([id, made]) => (needed.has(id) ? [] : [elementOf(made, node, place)]));
 };

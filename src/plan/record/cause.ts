@@ -1,7 +1,7 @@
 /** Finds the cause of a difference: the file, a manual change on the node, both, or a new version of relais. */
 import type { Element } from '../element.ts';
 import type { Applied } from './applied.ts';
-import { elementDigest } from './made.ts';
+import { changedPrograms, elementDigest } from './made.ts';
 
 export type Cause = 'changed-by-hand' | 'new-in-file' | 'new-in-relais' | 'both';
 
@@ -15,6 +15,22 @@ export const causeOf = (
   if (applied === undefined || Object.keys(applied.elements).length === 0) return undefined;
   // Only the owner of the folder differs.
   if (desired.kind === 'tree' && observed?.kind === 'tree' && desired.digest === observed.digest) return 'new-in-file';
+  if (desired.kind !== 'node-package' || observed?.kind !== 'node-package')
+    return causeOfOne(id, desired, observed, applied);
+  return commonCause(
+    new Set([
+      ...(desired.digest === observed.digest ? [] : [causeOfOne(id, desired, observed, applied)]),
+      ...changedPrograms(desired, observed).map(([each, seen]) => causeOfOne(`file ${each.path}`, each, seen, applied)),
+    ]),
+  );
+};
+
+const causeOfOne = (
+  id: string,
+  desired: Element,
+  observed: Element | undefined,
+  applied: Applied,
+): Cause | undefined => {
   const last = applied.elements[id];
   if (last === undefined) return 'new-in-file';
   // An unfinished apply may also have changed it.

@@ -68,7 +68,8 @@ const causeInRelais = (cause: 'new-in-file' | 'both'): Cause =>
 const isSame = ({ before, now }: BothFiles, asked: State, node: string, steps: readonly string[]): boolean => {
   const digest = ({ nodes }: State): string | undefined => {
     const element = [...(nodes.get(node)?.values() ?? [])].find((each) => steps.includes(stepOf(each)));
-    return element && elementDigest(element);
+    const programs = element?.kind === 'node-package' ? element.programs : [];
+    return element && [element, ...programs].map(elementDigest).join();
   };
   return digest(before) === digest(now) && digest(now) === digest(asked);
 };

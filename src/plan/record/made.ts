@@ -7,7 +7,7 @@ import type { Place } from '../../diagnostic/diagnostic.ts';
 import { settingsIn } from '../../formats/corosync/diff-corosync-conf.ts';
 import { parseCorosyncConf } from '../../formats/corosync/parse-corosync-conf.ts';
 import { isAgentFile } from '../../subjects/agent-files.ts';
-import { type Element, type FileElement, sha256Of } from '../element.ts';
+import { type Element, type FileElement, type NodePackageElement, sha256Of } from '../element.ts';
 
 /** Enough data to find the object again, and to know which program must be reloaded after its removal. */
 export type Made =
@@ -77,6 +77,16 @@ export const elementDigest = (element: Element): string =>
   createHash('sha256')
     .update(JSON.stringify(essentials(element)))
     .digest('hex');
+
+/** Returns each program that a node lacks or has in another form, with what it has. */
+export const changedPrograms = (
+  { programs }: NodePackageElement,
+  actual: NodePackageElement | undefined,
+): readonly (readonly [desired: FileElement, seen: FileElement | undefined])[] =>
+  programs.flatMap((desired) => {
+    const seen = actual?.programs.find(({ path }) => path === desired.path);
+    return seen !== undefined && elementDigest(seen) === elementDigest(desired) ? [] : [[desired, seen] as const];
+  });
 
 const essentials = (element: Element): readonly unknown[] => {
   switch (element.kind) {

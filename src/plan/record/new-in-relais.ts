@@ -25,7 +25,7 @@ const subjects: readonly (readonly [path: RegExp, subject: string])[] = [
   [/^\/etc\/systemd\/system\/.+\.d\//, 'when services start and stop'],
   [/^\/etc\/(apt|needrestart)\//, 'Debian’s upgrades'],
   [
-    /^\/usr\/local\/lib\/relais\/|^\/etc\/relais\/|\brelais-[\w@-]+\.(service|timer|path)\b/,
+    /\/usr\/local\/lib\/relais\b|^\/etc\/relais\/|\brelais-[\w@-]+\.(service|timer|path)\b/,
     'relais’s own programs on the nodes',
   ],
   [/^\/etc\/systemd\//, 'when services start and stop'],

@@ -9,7 +9,7 @@ import { appliedFile } from '../../facts/last-apply.ts';
 import type { Configuration } from '../../formats/cib/model/cib.ts';
 import type { DeviceChoice } from '../../subjects/arbiter/quorum-device.ts';
 import { namesDevice } from '../corosync-device.ts';
-import { type Element, textOf } from '../element.ts';
+import { type Element, textOf, withPrograms } from '../element.ts';
 import { kindOf } from '../elements/element-kind-list.ts';
 import type { ServersByNode } from '../servers/server-reload.ts';
 import type { State } from '../state.ts';
@@ -44,7 +44,10 @@ export const recordSteps = (
       toRead.quorumDevice === 'as it is'
         ? last.quorumDevice !== undefined
         : namesDevice(textOf(elements.get(`file ${corosyncConfFile}`)));
-    const next = { ...appliedOf(config, elements, desired.configuration, last), ...(isManaged ? managed : {}) };
+    const next = {
+      ...appliedOf(config, withPrograms(elements), desired.configuration, last),
+      ...(isManaged ? managed : {}),
+    };
     const { corosync: _, ...kept } = last;
     const under = {
       ...kept,

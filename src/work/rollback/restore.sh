@@ -57,11 +57,13 @@ path_back() {
   case $name in /srv/relais/*/current) content back "$name" || fail "the files of ${name%/*} can't be put back" ;; esac
 }
 
-# Programs need their modules. So what an apply has deleted of them returns first, and a new package goes last.
+# Programs need their modules and their settings. So what an apply has deleted of these returns first,
+# and what it has added goes last.
 package=/usr/local/lib/relais/python/current
-first_back() { case $name in /usr/local/lib/relais/*) [ -e "$name" ] || path_back ;; esac; }
-usual_back() { [ "$name,$state" = "$package,absent" ] || path_back; }
-last_back() { [ "$name,$state" != "$package,absent" ] || path_back; }
+first_back() { case $name in /usr/local/lib/relais/* | /etc/relais/*) [ -e "$name" ] || path_back ;; esac; }
+is_added() { case $name,$state in "$package,absent" | /etc/relais/*,absent) ;; *) false ;; esac; }
+usual_back() { is_added || path_back; }
+last_back() { ! is_added || path_back; }
 
 folder_back() {
   kept=$id/snapshot/root$name

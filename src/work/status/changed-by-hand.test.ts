@@ -5,12 +5,13 @@ import { expect, it } from 'vitest';
 import { codes, recordedConfig, recordingOf, statusOf } from '../../../test/status-of-recording.ts';
 import type { RecordedEntry } from '../../../test/support/recorded-host.ts';
 import { desiredState } from '../../plan/desired.ts';
+import { withPrograms } from '../../plan/element.ts';
 import { nothingApplied, printApplied } from '../../plan/record/applied.ts';
 import { elementDigest, madeOf } from '../../plan/record/made.ts';
 import type { ClusterStatus } from './cluster-status.ts';
 
 const node = 'lan-slave';
-const elements = [...(desiredState(recordedConfig()).nodes.get(node) ?? [])];
+const elements = [...withPrograms(desiredState(recordedConfig()).nodes.get(node) ?? new Map())];
 const record = printApplied({
   ...nothingApplied('hand'),
   elements: Object.fromEntries(elements.map(([id, element]) => [id, elementDigest(element)])),

@@ -16,13 +16,14 @@ def keep_installed() -> None:
 
 
 def is_replaced() -> bool:
-    """Whether an apply or a rollback has switched to another version, or `relais leave` has removed this one."""
+    """Whether an apply or a rollback has switched to other modules, or `relais leave` has removed these."""
+    first = "relais/__init__.py"
     try:
-        return os.readlink(f"{os.path.dirname(FOLDER)}/current") != os.path.basename(FOLDER)
+        # Versions that differ only in their programs share the files of their modules.
+        return not os.path.samefile(f"{FOLDER}/{first}", f"{os.path.dirname(FOLDER)}/current/{first}")
     except FileNotFoundError:
         return os.path.basename(os.path.dirname(FOLDER)) == "python"
     except OSError:
-        # A server that relais has left has a folder of that name.
         return False
 
 
