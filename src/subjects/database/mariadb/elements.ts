@@ -46,11 +46,9 @@ export const nodeElements = (config: ClusterConfig, node: NodeConfig, origin: Pl
   const text = configurationText(config, node);
   const [program, watchUnit] = [programOf(named(config)), watchUnitOf(named(config))];
   return [
-    // Before the programs that read it.
     file(settingsFile, `${JSON.stringify(settingsOf(config, node), undefined, 2)}\n`),
     file(program, entryPoint('mariadb.verbs'), 0o755),
     file('/usr/local/lib/relais/await-rows', programText(import.meta.url, './await-rows.sh'), 0o755),
-    file('/etc/relais/database/members', listText(settingsOf(config, node))),
     file(configurationFile, text),
     file('/etc/systemd/system/mariadb.service.d/relais.conf', dropInText(program)),
     file(`/etc/systemd/system/${watchUnit}`, watchUnitText(program)),
@@ -74,17 +72,6 @@ const settingsOf = (config: ClusterConfig, { name }: NodeConfig): Settings => {
     ...(hasBoth ? { movesAlong: programOf(namedIn(config, 'postgresql')) } : {}),
   };
 };
-
-/** Only tables/tables.pl reads it. */
-const listText = ({ node, nodes, addresses, suffix, movesAlong }: Settings): string =>
-  [
-    `own ${node}`,
-    ...nodes.map((each) => `node ${each}`),
-    ...addresses.map((ip) => `address ${ip}`),
-    ...(suffix === undefined ? [] : [`suffix ${suffix}`]),
-    ...(movesAlong === undefined ? [] : [`moves-along ${movesAlong}`]),
-    '',
-  ].join('\n');
 
 const elementOf = (
   config: ClusterConfig,

@@ -25,7 +25,7 @@ from relais.mariadb_tools.tables.disk import (
     save_lines,
     saving,
 )
-from relais.mariadb_tools.tables.group import Group, read_members
+from relais.mariadb_tools.tables.group import Group, read_settings
 from relais.mariadb_tools.tables.locking import lock_everywhere
 from relais.mariadb_tools.tables.table import Table, open_table
 from relais.system.addresses import find_present
@@ -70,7 +70,7 @@ class Converter:
         So the serving node's rows count, and it needs no dump.
         """
         self.group, self.chosen, self.new = group, chosen, new
-        addresses = group.exchange(str(len(find_present(read_members("address")))))
+        addresses = group.exchange(str(len(find_present(read_settings()["addresses"]))))
         self.leader = next((node for node in group.nodes if addresses[node] != "0"), group.nodes[0])
         self.backup = f"{BACKUPS}/relais-tables/{group.exchange(time.strftime('%Y-%m-%d-%H%M%S'))[self.leader]}"
 

@@ -10,13 +10,14 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
 
+from relais.contracts.mariadb import Settings
 from relais.mariadb_tools.program import Refused, describe
 from relais.mariadb_tools.tables.connection import connect, literal
-from relais.mariadb_tools.tables.disk import read_lines
+from relais.system.files import read_json
 from relais.system.locks import locked
 from relais.system.paths import TABLE_CONVERSION
 
-MEMBERS = "/etc/relais/database/members"
+SETTINGS = "/etc/relais/database/mariadb.json"
 
 MAKE_TABLE = (
     "CREATE DATABASE IF NOT EXISTS relais; CREATE TABLE IF NOT EXISTS relais.exchange (slot VARBINARY(16), "
@@ -24,16 +25,17 @@ MAKE_TABLE = (
 )
 
 
-def read_members(kind: str) -> list[str]:
-    """The file has lines `own NAME`, `node NAME` and `address IP`."""
-    return [words[1] for words in map(str.split, read_lines(MEMBERS)) if len(words) == 2 and words[0] == kind]
+def read_settings() -> Settings:
+    """A server that is not replicated has none."""
+    settings: Settings = read_json(SETTINGS, Settings(node="", nodes=[], addresses=[]))
+    return settings
 
 
 class Group:
     """This node alone. Meeting has the others, too."""
 
     def __init__(self) -> None:
-        self.own = next(iter(read_members("own")), "")
+        self.own = read_settings()["node"]
         self.nodes = [self.own]
         # For the work.
         self.connection = connect()
@@ -148,7 +150,7 @@ class Meeting(Group):
 @contextmanager
 def together(verb: str, patience_s: float) -> Iterator[Group]:
     """Waits until the other nodes run the same verb. If one node fails, all do."""
-    if not (nodes := read_members("node")):
+    if not (nodes := read_settings()["nodes"]):
         raise Refused("MariaDB is not replicated yet: relais apply")
     with take_lock(patience_s):
         meeting = Meeting(nodes)
