@@ -5,13 +5,14 @@
 #   end ADDRESS...    before PostgreSQL moves first: they end while visitors are still served
 #
 # The caller of `end` locks `runPaths.workPaused`-ADDRESS. They start again after that, if the address has stayed.
+# find_attributes names the node attributes that say whether the databases of an address are ready.
 agents=/usr/lib/ocf/resource.d/relais stack=/usr/local/lib/relais/stack
 
 is_lost() {
-  while read -r user attribute; do
-    [ "$user" = "$1" ] || continue
+  find_attributes "$1"
+  for attribute in $attributes; do
     case $(timeout 2 attrd_updater --query --name "$attribute" 2>/dev/null) in *'value="0"'*) return 0 ;; esac
-  done </etc/relais/dependent-work
+  done
   return 1
 }
 

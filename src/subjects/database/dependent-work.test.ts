@@ -18,11 +18,18 @@ const programs = {
 };
 for (const [name, body] of Object.entries(programs))
   writeFileSync(path.join(folder, name), `#!/bin/sh\n${body}\n`, { mode: 0o755 });
-const list = '192.0.2.1 well\n192.0.2.10 well\n192.0.2.10 lost\n192.0.2.2 silent\n192.0.2.4 stops\n';
-writeFileSync(path.join(folder, 'dependent-work'), list);
+const attributes = {
+  '192.0.2.1': ['well'],
+  '192.0.2.10': ['well', 'lost'],
+  '192.0.2.2': ['silent'],
+  '192.0.2.4': ['stops'],
+};
 for (const ip of ['192.0.2.1', '192.0.2.10']) mkdirSync(path.join(folder, '.at', ip, 'shop'), { recursive: true });
 
-const text = dependentWork.replaceAll(/\/(usr\/\S+|etc|run)\/relais(-stacks)?\b/g, folder);
+const text = dependentWork(new Map(Object.entries(attributes))).replaceAll(
+  /\/(usr\/\S+|run)\/relais(-stacks)?\b/g,
+  folder,
+);
 const call = (...words: readonly string[]) =>
   spawnSync('sh', ['-c', text, 'sh', ...words], {
     ...{ cwd: folder, encoding: 'utf8' },
