@@ -137,8 +137,10 @@ export interface ServerCertificateElement extends OnNode {
   readonly kind: 'server-certificate';
   /** PEM file with certificate, chain and key. */
   readonly path: string;
-  /** Its line in the list of certificates: see src/subjects/tls/program.ts. */
+  /** What it is made for: see lineOf in src/subjects/tls/program.ts. */
   readonly line: string;
+  /** Its line in the list of certificates. */
+  readonly assignments: string;
   /** The shell program that makes it. */
   readonly program: string;
   readonly issuer: 'own' | 'auto';

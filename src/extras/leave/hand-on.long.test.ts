@@ -309,10 +309,12 @@ it('does the same for nginx', async () => {
 it('goes on renewing the certificates: list, note beside each certificate, program and timer agree', async () => {
   apply(withApache);
   expect((await handOn()).status).toBe(0);
-  const [first = ''] = textOf('/etc/site/certificates').split('\n');
-  expect(first).toContain(' /etc/apache2/site/shop.pem ');
+  const [first = ''] = textOf('/etc/site/certificates.sh').split('\n');
+  expect(first).toContain(' pem=/etc/apache2/site/shop.pem ');
   expect(first).toContain('DNS:relais.example.org');
-  expect(textOf('/etc/apache2/site/shop.pem.line')).toBe(`${first}\n`);
+  expect(textOf('/etc/apache2/site/shop.pem.line')).toBe(
+    `${first.replaceAll(/\b[a-z]+=/g, '').replaceAll("''", '-')}\n`,
+  );
   expect(textOf('/usr/local/lib/site/certificates')).not.toMatch(/\/relais[/-]/);
   expect(textOf('/etc/systemd/system/site-certificates.service')).toMatchInlineSnapshot(`
     "[Unit]
@@ -322,7 +324,7 @@ it('goes on renewing the certificates: list, note beside each certificate, progr
     [Service]
     Type=oneshot
     BindReadOnlyPaths=-/etc/site/acme-authority.pem:/etc/ssl/certs/ca-certificates.crt
-    ExecStart=/bin/sh -c '/usr/local/lib/site/certificates renew </etc/site/certificates'
+    ExecStart=/usr/local/lib/site/certificates renew
     "
   `);
   expect(textOf('/var/lib/site/acme/purpose')).toBe('letsencrypt\n');

@@ -81,13 +81,15 @@ const makeNode = () => {
   execFileSync('openssl', ['req', ...newCa.split(' ')], { cwd: folder, stdio: 'ignore' });
   const pem = at('nginx/relais/web.pem');
   /** @param by the timer, or an admin who wants an answer */
-  const renew = (names: readonly string[], by: 'timer' | 'admin' = 'timer', directory = '-') => {
+  const renew = (names: readonly string[], by: 'timer' | 'admin' = 'timer', directory = '') => {
     for (const each of ['asked', 'reloads']) rmSync(at(each), { force: true });
-    const line = `nginx auto ${pem} nginx.service ${directory} - - ${names.map((name) => `DNS:${name}`).join(',')}`;
-    write('certificates', line);
+    const wanted = names.map((name) => `DNS:${name}`).join(',');
+    write(
+      'certificates.sh',
+      `server=nginx issuer=auto pem=${pem} unit=nginx.service directory=${directory} names=${wanted}`,
+    );
     const program = local(certificatesProgram(configuredKinds));
     const { stderr, status } = spawnSync('sh', ['-c', program, 'relais', 'renew'], {
-      input: `${line}\n`,
       encoding: 'utf8',
       env: { ...env, ...(by === 'timer' && { TRIGGER_UNIT: 'relais-certificates.timer' }) },
     });

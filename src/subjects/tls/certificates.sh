@@ -1,6 +1,7 @@
 # Makes or fetches the certificates of this node, and renews them in time.
 # $1 is `ensure` (each server has one that it can start with, be it signed by the node itself) or `renew`.
-# Each line of the input is a certificate: SERVER ISSUER PEM UNIT DIRECTORY EMAIL AUTHORITY NAMES; - is none.
+# Each line of $list, for `ensure` of the input, assigns the variables of a certificate: $server, $issuer, $pem, $unit,
+# $directory, $email, $names, and $permitted, a digest of the names for which the own authority may sign.
 # Above this text stand $authority, $acme, $hook, $list and $form, and the function acme_answer, which writes
 # what has the server $1 answer ACME to $answer.relais-new.
 what=$1 failed=0 give_up=$(($(date +%s) + 150)) all_good=yes
@@ -224,10 +225,12 @@ fetch() {
 }
 
 # ---- The certificate of each site ----
-while read -r line; do
-  # shellcheck disable=SC2086
-  set -- $line
-  server=$1 issuer=$2 pem=$3 unit=$4 directory=${5#-} email=${6#-} names=$8
+[ "$what" = ensure ] || exec <"$list"
+while read -r assignments; do
+  server='' issuer='' pem='' unit='' directory='' email='' permitted='' names=''
+  eval "$assignments"
+  [ -n "$pem" ] || continue
+  line="$server $issuer $pem $unit ${directory:--} ${email:--} ${permitted:--} $names"
   first=$(echo "$names" | sed 's/^[^:]*://; s/,.*//' | cut -c 1-64)
   put='' why=''
   [ "$issuer" != auto ] || { forget_other_authority; answer_challenges; }
@@ -257,6 +260,6 @@ due=/usr/local/lib/$form/due
   'See why: journalctl -u relais-certificates -n 20. Then try it: systemctl start relais-certificates'
 # Keys that no service has a use for any more.
 [ "$what" = ensure ] || for old in /etc/*/"$form"/*.pem.line; do
-  grep -qF " ${old%.line} " "$list" || rm -f -- "${old%.line}" "${old%.line}.why" "$old"
+  grep -qF " pem=${old%.line} " "$list" || rm -f -- "${old%.line}" "${old%.line}.why" "$old"
 done
 exit $failed

@@ -8,14 +8,16 @@ import { pemFile } from '../websites/sites.ts';
 import { permittedNames } from './permitted-names.ts';
 import {
   acmeFolder,
+  assignments,
   authorityFolder,
   bindingFile,
   certificatesProgram,
+  lineOf,
   makeAcmeAccount,
   makeAuthority,
   tlsPaths,
 } from './program.ts';
-import { bindProgram, lineOf, renewalFiles, type Secured, securedIn } from './renewal.ts';
+import { bindProgram, certificateOf, renewalFiles, type Secured, securedIn } from './renewal.ts';
 
 /** @param kinds all kinds of servers, because a node's program must know how each one answers. */
 export const tlsElements = (
@@ -26,7 +28,6 @@ export const tlsElements = (
 ): readonly Element[] => {
   const secured = securedIn(config, kinds);
   const made = secured.filter(({ tls }) => tls.issuer !== 'files');
-  const lines = made.map((each) => lineOf(config, each, 'relais'));
   const [first] = made;
   const paths = tlsPaths('relais');
   const file = (path: string, text: FileElement['content'], mode: number): FileElement => {
@@ -53,18 +54,20 @@ export const tlsElements = (
             .flatMap(({ tls: { ca } }) => ca ?? [])
             .slice(0, 1)
             .map((ca) => file(paths.acmeAuthority, content.textOf(ca), 0o644)),
-          ...made.map(
-            ({ service, kind, tls }, at): ServerCertificateElement => ({
+          ...made.map((each): ServerCertificateElement => {
+            const certificate = certificateOf(config, each, 'relais');
+            return {
               kind: 'server-certificate',
               node: node.name,
-              path: pemFile(kind, service),
-              line: lines[at] ?? '',
+              path: certificate.pem,
+              line: lineOf(certificate),
+              assignments: assignments(certificate),
               program: certificatesProgram(kinds),
-              issuer: tls.issuer === 'auto' ? 'auto' : 'own',
-              of: kind.name,
-              origin: tls.place,
-            }),
-          ),
+              issuer: each.tls.issuer === 'auto' ? 'auto' : 'own',
+              of: each.kind.name,
+              origin: each.tls.place,
+            };
+          }),
           {
             kind: 'unit' as const,
             node: node.name,

@@ -40,13 +40,14 @@ const certificate = (names: string): ServerCertificateElement => {
   return {
     ...{ kind: 'server-certificate', node: 'one', path: pem, program: '', issuer: 'own', of: 'nginx' },
     line: `nginx own ${pem} nginx.service - - 0 ${names}`,
+    assignments: `server=nginx issuer=own pem=${pem} unit=nginx.service permitted=0 names=${names}\n`,
     origin: { file: 'relais.yaml', line: 1, column: 1 },
   };
 };
 
-const run = (what: 'ensure' | 'renew', { path: pem, line }: ServerCertificateElement, days = 90) => {
+const run = (what: 'ensure' | 'renew', { path: pem, assignments }: ServerCertificateElement, days = 90) => {
   mkdirSync(at('etc/relais'), { recursive: true });
-  writeFileSync(at('etc/relais/certificates'), `${line}\n`);
+  writeFileSync(at('etc/relais/certificates.sh'), assignments);
   const words = [
     '-c',
     local(certificatesProgram(configuredKinds)).replaceAll('-days 90', `-days ${days}`),
@@ -54,7 +55,11 @@ const run = (what: 'ensure' | 'renew', { path: pem, line }: ServerCertificateEle
     what,
   ];
   const env = { PATH: `${at('bin')}:${process.env.PATH}` };
-  const { status, stderr } = spawnSync('sh', words, { input: `${line}\n`, encoding: 'utf8', env });
+  const { status, stderr } = spawnSync('sh', words, {
+    input: what === 'ensure' ? assignments : '',
+    encoding: 'utf8',
+    env,
+  });
   expect([status, stderr]).toEqual([0, '']);
   return readFileSync(pem, 'utf8');
 };

@@ -7,14 +7,15 @@
  */
 import { scratchFolder } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
+import { quote } from '../../command/quote.ts';
 import type { Form } from '../plain-server.ts';
 import type { ConfiguredKind } from '../service-kind.ts';
 
 export const tlsPaths = (form: Form) => ({
   authority: `/var/lib/${form}/authority`,
   acme: `/var/lib/${form}/acme`,
-  /** One line for each certificate: `SERVER ISSUER PEM UNIT DIRECTORY EMAIL AUTHORITY NAMES`. - means none. */
-  list: `/etc/${form}/certificates`,
+  /** One line of assignments for each certificate: see `assignments`. */
+  list: `/etc/${form}/certificates.sh`,
   program: `/usr/local/lib/${form}/certificates`,
   /** The CA certificate of an ACME authority without a public certificate. */
   acmeAuthority: `/etc/${form}/acme-authority.pem`,
@@ -27,6 +28,20 @@ export const tlsPaths = (form: Form) => ({
 
 export const { authority: authorityFolder, acme: acmeFolder } = tlsPaths('relais');
 
+/** The variables of certificates.sh. '' means none. */
+export type Certificate = Readonly<
+  Record<'server' | 'issuer' | 'pem' | 'unit' | 'directory' | 'email' | 'permitted' | 'names', string>
+>;
+
+export const assignments = (certificate: Certificate): string =>
+  `${Object.entries(certificate)
+    .map(([name, value]) => `${name}=${quote(value)}`)
+    .join(' ')}\n`;
+
+/** The program stores this beside a certificate, and makes a new one when it differs. */
+export const lineOf = ({ server, issuer, pem, unit, directory, email, permitted, names }: Certificate): string =>
+  [server, issuer, pem, unit, directory, email, permitted, names].map((word) => word || '-').join(' ');
+
 /** Records the requested names and the failed ones, for the program that started uacme. */
 export const acmeHookText = `[ "$1" = done ] || echo "$1 $3" >>"\${RELAIS_ASKED:-/dev/null}"
 [ "$2" = http-01 ]
@@ -35,7 +50,7 @@ export const acmeHookText = `[ "$1" = done ] || echo "$1 $3" >>"\${RELAIS_ASKED:
 /** `KEYID KEY` of the admin's account at the authority. */
 export const bindingFile = `${acmeFolder}/binding`;
 
-/** $1 is `ensure` (creates a temporary certificate if there is none) or `renew`. The lines come on stdin. */
+/** $1 is `ensure` (creates a temporary certificate if there is none) or `renew`. `ensure` gets its lines of the list on stdin. */
 export const certificatesProgram = (kinds: readonly ConfiguredKind[], form: Form = 'relais'): string => {
   const { authority, acme, hook, bind, list } = tlsPaths(form);
   return `authority=${authority} acme=${acme} hook=${hook} bind=${bind} list=${list} form=${form}

@@ -6,7 +6,7 @@ import { adapted, type Form, type PlainFile, plainHead, plainText } from '../pla
 import type { ConfiguredKind } from '../service-kind.ts';
 import { pemFile, withPlainPaths } from '../websites/sites.ts';
 import { permittedNames } from './permitted-names.ts';
-import { acmeHookText, certificatesProgram, tlsPaths } from './program.ts';
+import { acmeHookText, assignments, type Certificate, certificatesProgram, tlsPaths } from './program.ts';
 
 /** A service with HTTPS, and its server. */
 export interface Secured {
@@ -29,7 +29,7 @@ export const renewalFiles = (config: ClusterConfig, kinds: readonly ConfiguredKi
   return [
     { path: program, text: `#!/bin/sh\n${heads[form]}${certificatesProgram(kinds, form)}`, mode: 0o755 },
     { path: hook, text: `#!/bin/sh\n${heads[form]}${acmeHookText}`, mode: 0o755 },
-    { path: list, text: renewed.map((each) => `${lineOf(config, each, form)}\n`).join(''), mode: 0o644 },
+    { path: list, text: renewed.map((each) => assignments(certificateOf(config, each, form))).join(''), mode: 0o644 },
     { path: `${unit}.service`, text: renewService(form), mode: 0o644 },
     { path: `${unit}.timer`, text: renewTimer(form), mode: 0o644 },
   ];
@@ -80,7 +80,7 @@ const titles: Readonly<Record<Form, string>> = { relais: 'relais', site: 'the we
 
 /** systemd.exec(5): only this service trusts the admin's own ACME authority, not the rest of the node. */
 const renewService = (form: Form): string => {
-  const { acmeAuthority, program, list } = tlsPaths(form);
+  const { acmeAuthority, program } = tlsPaths(form);
   return `[Unit]
 Description=Certificates of ${titles[form]}: renew those that are due
 After=network-online.target
@@ -88,7 +88,7 @@ After=network-online.target
 [Service]
 Type=oneshot
 BindReadOnlyPaths=-${acmeAuthority}:/etc/ssl/certs/ca-certificates.crt
-ExecStart=/bin/sh -c '${program} renew <${list}'
+ExecStart=${program} renew
 `;
 };
 
@@ -105,18 +105,19 @@ Persistent=true
 WantedBy=timers.target
 `;
 
-/** Returns a line for the node's program: see `list` in tlsPaths. */
-export const lineOf = (config: ClusterConfig, { service, kind, tls }: Secured, form: Form): string => {
+export const certificateOf = (config: ClusterConfig, { service, kind, tls }: Secured, form: Form): Certificate => {
   const names = [
     ...(service.server?.sites ?? [])
       .flatMap(({ serverName, aliases }) => [serverName, ...aliases])
       .map((name) => `DNS:${name}`),
     ...(tls.issuer === 'own' ? addressesOf(service).map(({ ip }) => `IP:${ip}`) : []),
   ];
-  const authority = tls.issuer === 'own' ? digestOf(permittedNames(config)) : '-';
-  const { directory = '-', email = '-' } = tls;
-  const pem = pemFile(kind, service, form);
-  return [kind.name, tls.issuer, pem, kind.unit, directory, email, authority, [...new Set(names)].join(',')].join(' ');
+  const { issuer, directory = '', email = '' } = tls;
+  return {
+    ...{ server: kind.name, issuer, pem: pemFile(kind, service, form), unit: kind.unit, directory, email },
+    permitted: issuer === 'own' ? digestOf(permittedNames(config)) : '',
+    names: [...new Set(names)].join(','),
+  };
 };
 
 const digestOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 16);

@@ -13,12 +13,13 @@ it.each([
     const desired: ServerCertificateElement = {
       ...{ kind: 'server-certificate', node: 'one', path: pem, program: 'program', issuer, of: 'nginx' },
       line: `nginx ${issuer} ${pem} DNS:www.example.org`,
+      assignments: `pem=${pem}\n`,
       origin: { file: 'relais.yaml', line: 1, column: 1 },
     };
     const steps = serverCertificateKind.change(desired, undefined)?.steps ?? [];
     expect(steps.map(({ wave }) => wave)).toEqual(waves);
     const [make] = steps;
-    expect(make?.action).toMatchObject({ kind: 'run', commands: [{ stdin: `${desired.line}\n` }] });
+    expect(make?.action).toMatchObject({ kind: 'run', commands: [{ stdin: desired.assignments }] });
     // With the line, a rollback has the former one count as made, too.
     expect(make?.backupTargets).toEqual([
       { kind: 'path', path: pem },

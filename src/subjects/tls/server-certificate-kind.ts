@@ -48,7 +48,7 @@ export const serverCertificateKind: ElementKind<ServerCertificateElement> = {
           title: `make a certificate for ${names}`,
           action: {
             kind: 'run',
-            commands: [withTimeout(withStdin(script(program, 'ensure'), `${line}\n`), 60_000)],
+            commands: [withTimeout(withStdin(script(program, 'ensure'), desired.assignments), 60_000)],
           },
           backupTargets: [
             { kind: 'path', path },
