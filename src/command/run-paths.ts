@@ -43,6 +43,7 @@ export const runPaths = {
   setUp: '/run/relais-set-up',
   signLock: '/run/relais-sign.lock',
   siteRestoreLock: '/run/relais-site-restore.lock',
+  sizesUnfinished: '/run/relais-sizes.unfinished',
 } as const;
 
 const byVariable: ReadonlyMap<string, string> = new Map(

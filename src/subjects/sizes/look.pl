@@ -1,12 +1,11 @@
 # Prints what a plan needs for the sizes, on a bare machine, too: its memory, and the settings of the admin.
 # The program `sizes` reads these in the same way: src/node/relais/sizes/.
+# Its parameter is the file that exists while the servers may not have the stored sizes yet.
 use strict;
 use warnings;
 
 sub in_root { return ($ENV{RELAIS_ROOT} // '') . $_[0] }
 sub stored_file { return in_root('/var/lib/relais/sizes') }
-# It exists while the servers may not have the stored sizes yet.
-sub unfinished_file { return in_root('/run/relais-sizes.unfinished') }
 sub pool_file { return in_root("/etc/php/$_[0]/fpm/pool.d/zz-relais.conf") }
 sub php_drop_in { return in_root("/etc/systemd/system/php$_[0]-fpm.service.d/relais-sizes.conf") }
 sub mariadb_file { return in_root('/etc/mysql/conf.d/relais-sizes.cnf') }
@@ -93,7 +92,7 @@ sub own_mariadb {
 print 'memory ', memory_mb(), "\n";
 print 'processors ', qx(env -u OMP_NUM_THREADS nproc);
 print "stored $_\n" for split /\n/, text_of(stored_file());
-print "unfinished\n" if -e unfinished_file();
+print "unfinished\n" if -e in_root($ARGV[0]);
 if (my $version = php_version()) {
     print "php $version\n";
     print "unfinished\n" if !-e php_drop_in($version);

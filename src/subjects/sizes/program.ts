@@ -1,6 +1,7 @@
 /** The files of the program `sizes` on each node, and the query of a plan. */
 import { look } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
+import { runPaths } from '../../command/run-paths.ts';
 import { Unclear } from '../../facts/answer.ts';
 import type { ElementKind } from '../../plan/element-kind.ts';
 import type { SizesElement } from './sizes-element.ts';
@@ -19,7 +20,7 @@ export const writtenFiles = (php: string | undefined): readonly string[] => [
     : [`/etc/php/${php}/fpm/pool.d/zz-relais.conf`, `/etc/systemd/system/php${php}-fpm.service.d/relais-sizes.conf`]),
 ];
 
-const query = { ...look(programText(import.meta.url, './look.pl')), name: 'sizes' };
+const query = { ...look(programText(import.meta.url, './look.pl'), runPaths.sizesUnfinished), name: 'sizes' };
 
 export const sizesKind: ElementKind<SizesElement> = {
   kind: 'sizes',
