@@ -11,6 +11,10 @@ const python = (imports: string, asks: string): readonly string[] => [
 
 const askers = {
   stacks: python('from relais.system.addresses import is_local', 'is_local(ip)'),
+  ingress: python(
+    'from relais.system.addresses import is_on',
+    'is_on("one", ip) and not is_on("lo", ip) and not is_on("none", ip)',
+  ),
   sessions: python('from relais.sessions.link import Node', 'Node.is_serving(Of(addresses=[ip]))'),
   uploads: python('from relais.uploads.settings import Folder', 'Folder.has_visitors(Of(address=ip, path="/uploads"))'),
   Valkey: python('from relais.valkey.machine import Machine', 'Machine.has_address(Of(address=ip, title="valkey"))'),

@@ -34,7 +34,7 @@ const writtenWhere = (answers: Readonly<Record<string, string>>): readonly strin
     ['/etc/relais/metrics.json', at('metrics.json')],
     ['{VISITORS}/figures', at('figures.txt')],
     ['os.uname().nodename', 'read_output("uname").strip()'],
-    ['_ in list_addresses()', '_ in [(ip_address("10.213.2.100").packed, 0)]'],
+    ['_ in list_addresses()', '_ in [(ip_address("10.213.2.100").packed, 0, 1)]'],
   ]);
   execFileSync(at('program'), { env: { PATH: `${folder}:${process.env.PATH}` } });
   expect(readdirSync(folder).filter((name) => name.includes('relais.prom'))).toEqual(['relais.prom']);

@@ -9,6 +9,7 @@ from itertools import product
 from relais.ingress import ports, routes
 from relais.ingress.machine import TABLE, TUNNEL, Settings, call, ensure, try_call
 from relais.ingress.rules import Stage, table_text
+from relais.system.addresses import is_on
 from relais.system.files import remove, touch, write_file
 from relais.system.locks import locked
 from relais.system.paths import INGRESS
@@ -66,10 +67,6 @@ def stage() -> Stage:
     return "on"
 
 
-def has_address(settings: Settings) -> bool:
-    return try_call("ip", "-oneline", "address", "show", "dev", TUNNEL, "to", settings.families[0].address) != ""
-
-
 def is_served(settings: Settings) -> bool:
     """Whether a node has the address."""
     port = next((number for protocol, number in settings.ports if protocol == "tcp"), 80)
@@ -81,7 +78,7 @@ def is_served(settings: Settings) -> bool:
 def keep(settings: Settings) -> None:
     is_elsewhere = stage() == "waiting" and is_served(settings)
     with locked(LOCK):
-        is_held = has_address(settings)
+        is_held = is_on(TUNNEL, settings.families[0].address)
         if stage() == "waiting" and (is_held or is_elsewhere):
             note_used()
             touch(STARTED)

@@ -12,6 +12,7 @@ from contextlib import suppress
 from relais.ingress import firewalls, names, ports, routes, table, tunnel
 from relais.ingress.machine import SETTINGS, TUNNEL, Settings, addresses_by_interface, try_call
 from relais.system import nftables
+from relais.system.addresses import is_on
 from relais.system.files import remove, write_file
 from relais.system.output import report
 from relais.system.package import Inputs
@@ -67,7 +68,7 @@ def has_new_ports(settings: Settings) -> bool:
 
 
 def keep_address_alone(settings: Settings) -> None:
-    if os.path.exists(ALONE) and not table.has_address(settings):
+    if os.path.exists(ALONE) and not is_on(TUNNEL, settings.families[0].address):
         for family in settings.families:
             try_call("ip", "address", "add", f"{family.address}/{family.prefix}", "dev", TUNNEL)
 
@@ -116,7 +117,8 @@ def watch(settings: Settings) -> None:
             time.sleep(PAUSE_S)
         if settings.name is not None and now > asked_at + 5 and os.path.exists(table.OPEN):
             asked_at = now
-            if not names.answers(settings.families[0].address, settings.name) and table.has_address(settings):
+            address = settings.families[0].address
+            if not names.answers(address, settings.name) and is_on(TUNNEL, address):
                 report("the name server does not answer: it is restarted")
                 try_call("systemctl", "kill", "--signal=KILL", names.UNITS[0])
         if select.select(sockets, [], [], TICK_S)[0]:

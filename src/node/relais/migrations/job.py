@@ -95,7 +95,8 @@ def follow(name: str) -> None:
 def restore(name: str, backup: str, database: str = "") -> None:
     if is_running(name):
         raise OSError("a migration still runs")
-    if not has_address(read_job(name)):
+    job = read_job(name)
+    if "address" not in job or not find_held([job["address"]]):
         raise OSError("this node is not the active one. First bring the service here, with relais move")
     sqlite_backups.restore(name, backup, database)
 
@@ -104,22 +105,18 @@ def restore(name: str, backup: str, database: str = "") -> None:
 def run(name: str) -> None:
     """A stop of the unit ends this process, too. So the record stays `begun`, whatever the command's exit code is."""
     job = read_job(name)
-    had_address = has_address(job)
+    held = find_held([job["address"]] if "address" in job else [])
     code = process.start(sys.argv[0], "enter", name).wait()
     if code != 0:
         print(f"The command ended with {f'exit code {code}' if code > 0 else f'signal {-code}'}.")
         note_end(name, "failed")
-    elif had_address and not has_address(job):
+    elif held and not find_held(held):
         address = job["address"]
         print(f"The command succeeded, but {address} has left this node. Changes to files and SQLite may be lost.")
     else:
         note_end(name, "done")
     if job.get("is_staged"):
         next_version(name).remove()
-
-
-def has_address(job: Job) -> bool:
-    return "address" in job and bool(find_held([job["address"]]))
 
 
 def note_end(name: str, state: Literal["done", "failed"]) -> None:

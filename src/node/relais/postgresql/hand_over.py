@@ -9,7 +9,7 @@ from relais.postgresql.cluster import Cluster
 from relais.postgresql.move import await_departure, move_first, visitors_waiting, wait_for_shutdown, work_ended
 from relais.postgresql.queries import WRITER, rows
 from relais.postgresql.settings import PROGRAM, READY, data_folder
-from relais.postgresql.state import serves, set_attribute
+from relais.postgresql.state import set_attribute
 from relais.postgresql.steps import give_up_with_journal, wait_until
 from relais.system.addresses import find_present
 
@@ -17,7 +17,7 @@ from relais.system.addresses import find_present
 def before_move(to: str | None = None) -> None:
     """For relais, which may still refuse the move."""
     cluster = Cluster()
-    if serves(cluster) and cluster.leads():
+    if find_present(cluster.settings["addresses"]) and cluster.leads():
         await_standby(cluster, to, 60)
     else:
         hand_over(to)
@@ -49,16 +49,17 @@ def hand_over(to: str | None = None) -> None:
     if is_done():
         return
     await_standby(cluster, to, 60)
-    with work_ended(cluster.settings["addresses"] if serves(cluster) and cluster.leads() else []):
+    addresses = cluster.settings["addresses"]
+    with work_ended(addresses if find_present(addresses) and cluster.leads() else []):
         # That may have taken half a minute.
         if is_done():
             return
         standby = await_standby(cluster, to, 60)
         leader = next((node for node in cluster.nodes if cluster.leads(node)), cluster.own)
         write_buffers(cluster, standby)
-        with visitors_waiting(cluster.settings["addresses"] if serves(cluster) else [], f"{PROGRAM} uses"):
+        with visitors_waiting(addresses if find_present(addresses) else [], f"{PROGRAM} uses"):
             switch_over(cluster, leader, standby)
-            await_departure(lambda: serves(cluster))
+            await_departure(lambda: bool(find_present(addresses)))
 
 
 def await_standby(cluster: Cluster, to: str | None, limit_s: int) -> str:

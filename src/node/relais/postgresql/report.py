@@ -4,7 +4,8 @@ import json
 
 from relais.postgresql.cluster import Cluster, Keys, complete, read_sync, read_value
 from relais.postgresql.settings import Json, read_object
-from relais.postgresql.state import Look, free_mb, look, serves
+from relais.postgresql.state import Look, free_mb, look
+from relais.system.addresses import find_present
 from relais.system.paths import DATABASE
 
 # Written by closer_look.py.
@@ -47,7 +48,7 @@ def report(cluster: Cluster, current: Look, overview: Overview) -> Json:
         "engine": "postgresql",
         **read_closer_look(current.get("since")),
         **dict(current),
-        "serving": serves(cluster),
+        "serving": bool(find_present(cluster.settings["addresses"])),
         "paused": bool(reply.get("pause")),
         "group": members,
         "free": free_mb(),

@@ -12,7 +12,6 @@ from relais.clients.postgresql import SOCKET
 from relais.postgresql.cluster import Cluster
 from relais.postgresql.settings import data_folder
 from relais.postgresql.steps import read_output
-from relais.system.addresses import find_present
 from relais.system.process import succeeds
 
 ROOM_MB = 100
@@ -100,7 +99,3 @@ def attributes(name: str) -> dict[str, str]:
     """By node; nothing without an answer. Unlike `read_attribute`, it has nodes whose value is empty: they run."""
     output = read_output("attrd_updater", "--name", name, "--query", "--all")
     return dict(re.findall(r'host="([^"]+)".* value="([^"]*)"', output))
-
-
-def serves(cluster: Cluster) -> bool:
-    return bool(find_present(cluster.settings["addresses"]))

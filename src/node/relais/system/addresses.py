@@ -19,13 +19,22 @@ HEAD, ADDRESS_HEAD = 16, 8
 
 
 def find_present(addresses: Iterable[str]) -> frozenset[str]:
-    here = {address for address, _ in list_addresses()}
+    here = {address for address, _, _ in list_addresses()}
     return frozenset(each for each in addresses if ip_address(each).packed in here)
+
+
+def is_on(interface: str, ip: str) -> bool:
+    """Whether it is present on this interface."""
+    try:
+        wanted = socket.if_nametoindex(interface), ip_address(ip).packed
+    except OSError:
+        return False
+    return any((index, address) == wanted for address, _, index in list_addresses())
 
 
 def find_held(addresses: Iterable[str]) -> frozenset[str]:
     """An address that has left stays for its open connections, but with a lifetime."""
-    here = {address for address, flags in list_addresses() if flags & IFA_F_PERMANENT}
+    here = {address for address, flags, _ in list_addresses() if flags & IFA_F_PERMANENT}
     return frozenset(each for each in addresses if ip_address(each).packed in here)
 
 
@@ -40,8 +49,8 @@ def is_local(ip: str) -> bool:
     return bool(kind == RTM_NEWROUTE and route_type == RTN_LOCAL)
 
 
-def list_addresses() -> Iterator[tuple[bytes, int]]:
-    """Yields each address with its flags. Raises OSError."""
+def list_addresses() -> Iterator[tuple[bytes, int, int]]:
+    """Yields each address with its flags and the index of its interface. Raises OSError."""
     with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, socket.NETLINK_ROUTE) as kernel:
         kernel.send(struct.pack("=IHHII8x", HEAD + ADDRESS_HEAD, RTM_GETADDR, DUMP_REQUEST, 1, 0))
         while True:
@@ -56,7 +65,7 @@ def list_addresses() -> Iterator[tuple[bytes, int]]:
                 at += (length + 3) & ~3
 
 
-def read_address(message: bytes) -> tuple[bytes, int]:
+def read_address(message: bytes) -> tuple[bytes, int, int]:
     """On a link to one peer, IFA_ADDRESS is that of the peer."""
     found: dict[int, bytes] = {}
     at = ADDRESS_HEAD
@@ -64,4 +73,4 @@ def read_address(message: bytes) -> tuple[bytes, int]:
         length, kind = struct.unpack_from("=HH", message, at)
         found[kind] = message[at + 4 : at + length]
         at += max(4, (length + 3) & ~3)
-    return found.get(IFA_LOCAL, found.get(IFA_ADDRESS, b"")), message[2]
+    return found.get(IFA_LOCAL, found.get(IFA_ADDRESS, b"")), message[2], struct.unpack_from("=I", message, 4)[0]

@@ -36,7 +36,7 @@ database.set_attribute = lambda name, value: True
 database.attributes = lambda name: {"one": options.get("attribute", "1"), "two": "0"}
 database.has_room = lambda: options.get("hasRoom", True)
 database.is_settled = lambda: options.get("isSettled", True)
-database.serves = lambda cluster: False
+database.find_present = lambda addresses: False
 cluster.leads = lambda node: node == "one"
 cluster.ask = lambda path: {"pause": options.get("isPaused")}
 watcher = database.Watcher(cluster)
@@ -171,7 +171,7 @@ database.rows = lambda text, *words, **options: happens(text + (" without work" 
 database.runs = lambda cluster, node: True
 database.address_for_writes = lambda: "192.0.2.11" if any("lock" in each for each in happened) else ""
 database.set_attribute = lambda name, value: happens(f"{name} {value}")
-database.serves = lambda cluster: not any("database-ready" in each for each in happened)
+database.find_present = lambda addresses: not any("database-ready" in each for each in happened)
 relais.postgresql.hand_over.print = relais.postgresql.move.print = lambda *words, **options: None
 database.hand_over("one")
 happens("end")

@@ -78,7 +78,7 @@ it.skipIf(!hasPython)('fetches the database to the address from a node that stay
 database.start = lambda *words, **options: found.append(" ".join(words[1:]))
 other = database.Cluster()
 other.leads = lambda node: node == "one"
-database.serves = lambda cluster: True
+database.find_present = lambda addresses: True
 for members, is_paused in given:
     database.attributes = lambda name: dict.fromkeys(members.split(), "0")
     other.ask = lambda path: {"pause": is_paused}
@@ -149,7 +149,7 @@ database.time.sleep = sleep
 def address():
     return "192.0.2.11" if since < 0.3 else "" if since < 0.8 else "192.0.2.12"
 database.address_for_writes = address
-database.serves = lambda cluster: False
+database.find_present = lambda addresses: False
 cluster.patroni = lambda *words, **options: (200, "Successfully switched over")
 lines = []
 relais.postgresql.hand_over.print = lambda text, **options: lines.append(text)
@@ -167,7 +167,7 @@ it.skipIf(!hasPython)('reports its state on a node that has no data yet', async 
     `def missing(): raise FileNotFoundError("patroni.env")
 database.data_folder = missing
 cluster.ask = lambda path: {}
-database.serves = lambda cluster: False
+database.find_present = lambda addresses: False
 def store(*words): raise ConnectionRefusedError()
 cluster.store = store
 print(json.dumps(database.report(cluster, given, database.Overview())))`,

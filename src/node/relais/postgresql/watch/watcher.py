@@ -10,14 +10,14 @@ from contextlib import suppress
 from relais.postgresql.behind import update_mark
 from relais.postgresql.cluster import Cluster, complete, read_sync
 from relais.postgresql.settings import PROGRAM, READY, data_folder
-from relais.postgresql.state import Look, answers, attributes, has_room, look, serves, set_attribute
+from relais.postgresql.state import Look, answers, attributes, has_room, look, set_attribute
 from relais.postgresql.steps import note, read_output
 from relais.postgresql.watch.causes import Causes
 from relais.postgresql.watch.dead_end import DeadEnd, find_better_nodes, find_failing_server, is_worked_on
 from relais.postgresql.watch.follow import Follower, is_settled
 from relais.postgresql.watch.frozen import hangs, kill_server
 from relais.postgresql.watch.leader_lock import step_back
-from relais.system.addresses import find_held
+from relais.system.addresses import find_held, find_present
 from relais.system.paths import PROGRAMS
 from relais.system.process import DEVNULL, start
 
@@ -153,7 +153,7 @@ class Watcher:
     def fetch_leader(self) -> None:
         """Visitors come here, and the node that accepts writes is not in the cluster: the address can't go there."""
         was_apart, self.is_apart = self.is_apart, False
-        if not serves(self.cluster):
+        if not find_present(self.cluster.settings["addresses"]):
             return
         # Only nodes whose Pacemaker runs have attributes.
         members = attributes(READY)
