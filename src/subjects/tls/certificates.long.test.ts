@@ -222,5 +222,5 @@ test('another authority is asked at once, though the certificate is still good',
   write('keeps');
   const ordersAt = (directory: string) => renew(['a.org'], 'timer', directory).orders.filter((one) => one !== 'new');
   const staging = 'https://staging.test/directory';
-  expect([staging, staging, '-', '-'].map(ordersAt)).toEqual([['a.org'], [], ['a.org'], []]);
+  expect([staging, staging, '', ''].map(ordersAt)).toEqual([['a.org'], [], ['a.org'], []]);
 });

@@ -35,8 +35,8 @@ const local = (text: string): string =>
     .replaceAll('/etc/', `${at('etc')}/`)
     .replace('/run/relais.', at('scratch.'));
 
-const certificate = (names: string): ServerCertificateElement => {
-  const pem = at('etc/nginx/relais/web.pem');
+const certificate = (names: string, name = 'web'): ServerCertificateElement => {
+  const pem = at(`etc/nginx/relais/${name}.pem`);
   return {
     ...{ kind: 'server-certificate', node: 'one', path: pem, program: '', issuer: 'own', of: 'nginx' },
     line: `nginx own ${pem} nginx.service - - 0 ${names}`,
@@ -110,9 +110,7 @@ it('is trusted for the domains and networks of the sites alone', () => {
 });
 
 it('goes with its key once no service uses it', () => {
-  const old = { ...certificate('DNS:old.example.org'), path: at('etc/nginx/relais/old.pem') };
-  const { line } = old;
-  run('ensure', { ...old, line: line.replace('web.pem', 'old.pem') });
+  run('ensure', certificate('DNS:old.example.org', 'old'));
   run('renew', certificate('DNS:www.example.org'));
   expect(['old.pem', 'old.pem.line', 'web.pem'].filter((name) => existsSync(at(`etc/nginx/relais/${name}`)))).toEqual([
     'web.pem',
