@@ -38,7 +38,7 @@ const sha256 = (text: string): string => createHash('sha256').update(text).diges
 
 /** The names and digests of the programs that come with the package. They follow the modules. */
 const programsIn = (json: string): readonly (readonly [string, string])[] =>
-  Object.entries<string>(JSON.parse(`{${json.slice(json.indexOf('"programs/'))}`)).map(([name, text]) => [
+  Object.entries<string>(JSON.parse(`{${json.slice(json.indexOf(',"programs/') + 1)}`)).map(([name, text]) => [
     name,
     sha256(text),
   ]);

@@ -1,5 +1,5 @@
 # The functions that the agents ocf:relais:address and ocf:relais:provider-address share.
-# A rollback keeps the agents, and not the Python package. So setting and removing an address needs nothing of that.
+# A rollback keeps a new agent, and not the Python package. So setting and removing an address needs nothing of that.
 more=$OCF_RESKEY_more state=${HA_RSCTMP:-/run}
 # Has the further addresses from the start to the stop.
 held_list=$state/relais-address-$OCF_RESOURCE_INSTANCE

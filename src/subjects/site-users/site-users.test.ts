@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { printNewFile } from '../../config/new-file.ts';
 import { readConfig } from '../../config/read-config.ts';
 import { desiredState } from '../../plan/desired.ts';
-import { textOf } from '../../plan/element.ts';
+import { textOf, withPrograms } from '../../plan/element.ts';
 import { sitesOf } from '../migrations/site-parts.ts';
 import { copiedFolders } from '../uploads/copied-folder.ts';
 import { foldersByUser } from '../uploads/folder-owner.ts';
@@ -114,9 +114,12 @@ describe('user: of a site', () => {
 
   it('gives the folders back when the last user is removed, and plans nothing for a file that never had one', () => {
     const config = configOf(fileWith({ shop: `${php}, user: www-data`, blog: `${php}, user: www-data` }));
+    // A program that is no longer needed is observed as a file.
+    const observed = (applied: typeof config) =>
+      new Map([...desiredState(applied).nodes].map(([node, elements]) => [node, withPrograms(elements)]));
     const wavesAfter = (applied: typeof config) =>
-      userChanges({ config, desired: desiredState(config).nodes, actual: desiredState(applied).nodes }).flatMap(
-        ({ steps }) => steps.map(({ wave }) => wave),
+      userChanges({ config, desired: desiredState(config).nodes, actual: observed(applied) }).flatMap(({ steps }) =>
+        steps.map(({ wave }) => wave),
       );
     expect([wavesAfter(configOf(fileWith({}))), wavesAfter(config)]).toEqual([['prepare', 'prepare'], []]);
     const live = '/srv/relais/shop.test/live';

@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import type { FileElement } from '../../plan/element.ts';
+import { fileKind } from '../../plan/elements/file.ts';
 import { type Step, waves } from '../../plan/step.ts';
 import { snapshotRequest } from './journal.ts';
 
@@ -30,6 +32,15 @@ describe('what is asked to be kept of a node', () => {
     ];
     expect(snapshotRequest(steps, 'one')).toBe('firewall\tprepare\tall\npath\tprepare\t/etc/hosts\n');
     expect(snapshotRequest(steps, 'three')).toBe('');
+  });
+
+  it('is an agent that it has, but not a new one, which Pacemaker needs until it has the former CIB', () => {
+    const agent: FileElement = {
+      ...{ kind: 'file', node: 'one', origin: { file: '', line: 1, column: 1 }, of: 'agent' },
+      ...{ path: '/usr/lib/ocf/resource.d/relais/jobs', content: 'new', mode: 0o755, owner: 'root:root' },
+    };
+    const over = (actual?: FileElement) => snapshotRequest(fileKind.change(agent, actual)?.steps ?? [], 'one');
+    expect([over({ ...agent, content: 'old' }), over()]).toEqual([`path\tfiles\t${agent.path}\n`, '']);
   });
 
   it('follows from the action where that says it', () => {

@@ -126,3 +126,26 @@ it('needs no Python for a site that a first apply did not bring any more', () =>
   });
   expect([status, stderr]).toEqual([0, '']);
 });
+
+it('gives former programs their settings first, and takes those of new programs away last', () => {
+  const [etc, lib] = ['/etc/relais', '/usr/local/lib/relais'];
+  for (const each of [`${etc}/old`, `${lib}/jobs`]) {
+    const snapshot = path.join(folder, id, 'snapshot/root', folder, each);
+    mkdirSync(path.dirname(snapshot), { recursive: true });
+    writeFileSync(snapshot, 'of before');
+  }
+  mkdirSync(`${folder}${lib}/python/current/programs`, { recursive: true });
+  writeFileSync(`${folder}${lib}/python/current/programs/jobs`, 'of now');
+  symlinkSync('python/current/programs/jobs', `${folder}${lib}/jobs`);
+  const added: KeptEntry = { ...kept(`${folder}${etc}/new.json`), state: 'absent' };
+  mkdirSync(`${folder}${etc}`, { recursive: true });
+  writeFileSync(added.name, '{}');
+  const telling = 'mv() { basename "$4"; command mv "$@"; }; rm() { echo "no $(basename "$3")"; }';
+  const program = restoreProgram.replaceAll(new RegExp(`${etc}|${lib}`, 'g'), `${folder}$&`);
+  const { stdout } = spawnSync('sh', ['-c', `${telling}\n${program}`, 'relais', 'files'], {
+    ...{ cwd: folder, encoding: 'utf8' },
+    input: entryLines([added, kept(`${folder}${lib}/jobs`), kept(`${folder}${etc}/old`)]),
+  });
+  expect(stdout).toBe('old\njobs\nno new.json\n');
+  expect(readFileSync(`${folder}${lib}/python/current/programs/jobs`, 'utf8')).toBe('of now');
+});
