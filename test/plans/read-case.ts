@@ -12,7 +12,7 @@ import { parseCib } from '../../src/formats/cib/cib-xml.ts';
 import { parsePacemakerVersion } from '../../src/formats/cib/version/pacemaker-version.ts';
 import { arbiterState } from '../../src/plan/arbiter-state.ts';
 import { desiredState } from '../../src/plan/desired.ts';
-import { type Element, textOf } from '../../src/plan/element.ts';
+import { type Element, textOf, withPrograms } from '../../src/plan/element.ts';
 import { inClusterWords } from '../../src/plan/live-cib.ts';
 import type { Observed, ObservedNode } from '../../src/plan/observed.ts';
 import { type Applied, parseApplied, type UnreadCorosync } from '../../src/plan/record/applied.ts';
@@ -79,6 +79,10 @@ const remembered = (was: ClusterConfig, state: State): ReadonlyMap<string, Appli
     ]),
   );
 
+/** What a node says about a program of the package once that is no longer needed. */
+const asLink = (program: Element): Element =>
+  program.kind === 'file' ? { ...program, mode: 0o777, content: { kind: 'digest', sha256: '' } } : program;
+
 const nodeAsWanted = (
   wanted: ReadonlyMap<string, Element>,
   cib: string,
@@ -86,7 +90,9 @@ const nodeAsWanted = (
 ): ObservedNode => {
   const conf = wanted.get('file /etc/corosync/corosync.conf');
   return {
-    elements: new Map([...wanted].map(([id, element]) => [id, asWanted(element)])),
+    elements: new Map(
+      [...withPrograms(wanted)].map(([id, each]) => [id, wanted.has(id) ? asWanted(each) : asLink(each)]),
+    ),
     units: { corosync: true, pacemaker: true },
     corosyncConf: textOf(conf),
     cibOnDisk: 'used',
