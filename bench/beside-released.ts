@@ -1,8 +1,8 @@
 /**
- * `relais status` and an unchanged `relais plan`, beside those of a released version. Each version has its own cluster in one lab, and they are timed in
+ * `relais status` and an unchanged `relais plan`, beside those of another checkout. Each version has its own cluster in one lab, and they are timed in
  * turns: with one page, and with 100,000 files in the site.
  *
- *     npm run bench beside-released [COMMIT]
+ *     npm run bench beside-released CHECKOUT/bin/relais
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
@@ -11,12 +11,15 @@ import { realHostsImpossible } from '../src/extras/lab/choose-engine.ts';
 import { downLab } from '../src/extras/lab/down-lab.ts';
 import { clusterPackages } from '../src/extras/lab/lab.ts';
 import { raiseLab } from '../src/extras/lab/raise-lab.ts';
-import { checkOutRelais } from '../test/real/earlier-relais.ts';
 import { median } from './beside/median.ts';
 import { relais, timed } from './beside/timed.ts';
 
 const turns = 9;
-const [commit = '100ab147'] = process.argv.slice(2);
+const [earlier] = process.argv.slice(2);
+if (earlier === undefined) {
+  console.log('Left out: it wants the bin/relais of another checkout, to compare with.');
+  process.exit(0);
+}
 
 const impossible = await realHostsImpossible();
 if (impossible !== undefined) {
@@ -48,16 +51,15 @@ const compare = async (words: readonly string[], sides: readonly Side[]): Promis
       if (turn > 0) times[at]?.push(ms);
     }
   const [before = 0, now = 0] = times.map((each) => Math.round(median(each)));
-  return `${words[0]}: ${before} ms with ${commit}, ${now} ms now, ${(now / before).toFixed(2)} times`;
+  return `${words[0]}: ${before} ms with ${earlier}, ${now} ms now, ${(now / before).toFixed(2)} times`;
 };
 
 const name = `bench-${process.pid}`;
 const folder = mkdtempSync(path.join(tmpdir(), 'relais-bench-'));
 try {
-  using released = checkOutRelais(commit);
   const hosts = ['a1', 'a2', 'b1', 'b2'].map((host) => ({ name: host }));
   const lab = await raiseLab({ name, debian: '13', hosts, packages: clusterPackages });
-  const sides = [released.program, relais].map((program, at): Side => {
+  const sides = [earlier, relais].map((program, at): Side => {
     const nodes = lab.hosts.slice(2 * at, 2 * at + 2);
     const address = nodes[0]?.address.replace(/\d+$/, `20${at}`);
     const file = path.join(folder, `${at}.yaml`);

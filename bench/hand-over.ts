@@ -1,13 +1,12 @@
 /**
- * The longest wait of a static site, of PHP on MariaDB, and of a stack on PostgreSQL at one address, whoever moves it. A released version sets the
- * cluster up and is measured; then this version is applied, and measured in the same way.
+ * The longest wait of a static site, of PHP on MariaDB, and of a stack on PostgreSQL at one address, whoever moves it. With another checkout, that
+ * version sets the cluster up and is measured first; then this version is applied.
  *
- *     npm run bench hand-over [COMMIT]
+ *     npm run bench hand-over [CHECKOUT/bin/relais]
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { findLab } from '../src/extras/lab/find-lab.ts';
-import { checkOutRelais } from '../test/real/earlier-relais.ts';
-import { runRelais } from '../test/real/run-relais.ts';
+import { runEarlierRelais, runRelais } from '../test/real/run-relais.ts';
 import { writeFiles } from '../test/stories/scene.ts';
 import { isServed, type Visit, visitDuring } from '../test/support/crowd.ts';
 import { median } from './beside/median.ts';
@@ -15,7 +14,7 @@ import { untilQuiet } from './beside/until-quiet.ts';
 import { fileText, folder, ip, name, withLab } from './hand-over/site.ts';
 import { on } from './two-places/site.ts';
 
-const [commit = 'adfa4f22'] = process.argv.slice(2);
+const [earlier] = process.argv.slice(2);
 const runs = Number(process.env.RELAIS_RUNS ?? 5);
 
 const pages = [
@@ -45,10 +44,10 @@ const until = async (attempt: () => Promise<unknown>): Promise<void> => {
   }
 };
 
-const measure = async (version: string, program?: string): Promise<void> => {
+const measure = async (version: string, run: typeof runRelais): Promise<void> => {
   const site = { lab: await findLab(name) };
   const type = async (...words: readonly string[]): Promise<void> => {
-    const { exitCode, stderr } = await runRelais(folder, [...words, '--yes'], undefined, {}, program);
+    const { exitCode, stderr } = await run(folder, [...words, '--yes']);
     if (exitCode !== 0) throw new Error(stderr);
   };
   const events: Readonly<Record<string, (active: string, spare: string) => Promise<unknown>>> = {
@@ -82,9 +81,9 @@ const measure = async (version: string, program?: string): Promise<void> => {
 };
 
 await withLab(async () => {
-  using released = checkOutRelais(commit);
   console.log('| | version | static | PHP | stack | highest load before |\n|---|---|---|---|---|---|');
-  await measure(commit, released.program);
-  writeFiles(folder, { 'relais.yaml': fileText(', overlap: yes') });
-  await measure('this one');
+  if (earlier !== undefined) await measure('the earlier one', (at, words) => runEarlierRelais(earlier, at, words));
+  // Without `default:`, the plan for a cluster of an earlier version stops.
+  writeFiles(folder, { 'relais.yaml': fileText(', overlap: yes').replace('root: ./static', '$&, default: yes') });
+  await measure('this one', runRelais);
 });

@@ -1,5 +1,6 @@
 /** Runs the product as an admin would: bin/relais in a process of its own. */
 import { spawn } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 
 export interface Ended {
@@ -56,3 +57,14 @@ export const runRelais = (
       resolve({ exitCode, stdout, stderr, elapsedMs: performance.now() - began });
     });
   });
+
+/** Runs the bin/relais of an earlier version, without the lines of relais.yaml that keep its defaults today, and which it does not know. */
+export const runEarlierRelais = async (program: string, folder: string, words: readonly string[]): Promise<Ended> => {
+  const file = path.join(folder, 'relais.yaml');
+  const text = readFileSync(file, 'utf8');
+  writeFileSync(
+    file,
+    text.replaceAll(/, (user: www-data|default: yes)|^ *(accept: .*|backups: none|default: yes)\n/gm, ''),
+  );
+  return await runRelais(folder, words, undefined, {}, path.resolve(program)).finally(() => writeFileSync(file, text));
+};

@@ -1,13 +1,13 @@
-/** The site of CI's story gets this version of relais, moves for each kind of reason, and loses a process halfway. */
+/** The site of CI's story moves for each kind of reason, and loses a process halfway. With RELAIS_EARLIER, it begins with an upgrade of relais. */
 
 import { killedHalfway, mariadbRestart, moveWithTimes, standbyByHand } from './events/hand-over.ts';
 import { rebootByHand } from './events/planned.ts';
-import { fromReleased } from './events/released.ts';
+import { upgradeOrApply } from './events/released.ts';
 import { shopWithStack } from './sites/site-ci.ts';
 import { tell } from './story.ts';
 
 tell(shopWithStack('story-hand-over', ', user: www-data, default: yes'), [
-  fromReleased,
+  upgradeOrApply,
   moveWithTimes,
   standbyByHand,
   mariadbRestart,

@@ -1,9 +1,10 @@
-/** A cluster of the last released relais gets this version while visitors write. */
+/** A cluster of an earlier relais gets this version while visitors write. RELAIS_EARLIER names the bin/relais of its checkout. */
 import { expect } from 'vitest';
-import { checkOutRelais } from '../../real/earlier-relais.ts';
+import { runEarlierRelais } from '../../real/run-relais.ts';
 import { makeImage } from '../../support/php-image.ts';
 import type { Scene } from '../scene.ts';
 import type { StoryEvent } from '../story.ts';
+import { firstApplyWithStack } from './first-apply.ts';
 import { apply, writeVersion } from './planned.ts';
 
 const moveAway = async (scene: Scene): Promise<void> => {
@@ -12,13 +13,12 @@ const moveAway = async (scene: Scene): Promise<void> => {
   expect((await scene.roles()).active).toBe(spare);
 };
 
-export const fromReleased: StoryEvent = {
+const upgradeFrom = (program: string): StoryEvent => ({
   name: 'upgrade of relais',
   happen: async (scene) => {
-    using released = checkOutRelais('23b1ea40');
     writeVersion(scene, '1');
     await scene.admin.on('web1', makeImage);
-    const { exitCode, stderr } = await released.run(scene.folder, apply);
+    const { exitCode, stderr } = await runEarlierRelais(program, scene.folder, apply);
     expect(exitCode, stderr).toBe(0);
     await scene.welcomeVisitors();
     await scene.unnoticed(() => scene.admin.relais(...apply));
@@ -26,4 +26,18 @@ export const fromReleased: StoryEvent = {
     await moveAway(scene);
     await scene.unnoticed(() => scene.admin.relais(...apply));
   },
+});
+
+const withoutUpgrade: StoryEvent = {
+  name: 'apply',
+  happen: (scene) => {
+    process.stdout.write(
+      `${scene.site.name}: no upgrade of relais. For that, set RELAIS_EARLIER to an earlier bin/relais.\n`,
+    );
+    return firstApplyWithStack.happen(scene);
+  },
 };
+
+const earlier = process.env.RELAIS_EARLIER;
+
+export const upgradeOrApply = earlier ? upgradeFrom(earlier) : withoutUpgrade;
