@@ -1,10 +1,12 @@
-/** What a released version left behind opens: `left/` holds the history of a node, and from an admin's machine a saved plan, a drill's record and a lab. */
+/** What a released version left behind opens: the history of a node, and from an admin's machine a saved plan, a drill's record and labs. See left/README.md. */
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, afterEach, expect, it, vi } from 'vitest';
 import { drilledGaps } from '../../src/actions/predict-impact.ts';
+import { diskOf, fileOf, rootOf } from '../../src/extras/lab/disks/own-disk.ts';
 import { readLab } from '../../src/extras/lab/lab-folder.ts';
+import { snapshotOf } from '../../src/extras/lab/snapshot.ts';
 import { parseSavedPlan } from '../../src/plan/saved-plan.ts';
 import { listHistory, mergeHistory, readRecord } from '../../src/work/history/list-history.ts';
 import { askHere } from '../ask-here.ts';
@@ -62,4 +64,16 @@ it('the record of a drill, by which gaps are foretold', async () => {
 it('a lab', async () => {
   vi.stubEnv('XDG_STATE_HOME', state);
   expect(await readLab('rel')).toMatchObject({ name: 'rel', hosts: [{ name: 'one' }, { name: 'two' }] });
+});
+
+it('a lab in several places, with the files of its disks and of a snapshot', async () => {
+  const own = path.join(left, 'adfa4f22/state');
+  vi.stubEnv('XDG_STATE_HOME', own);
+  const lab = await readLab('brec');
+  expect(lab?.sites).toMatchObject({ delegation: { name: 'at.shop.test' }, distance: { roundTripMs: 20 } });
+  const disk = diskOf('brec', 'two');
+  expect(lab?.hosts[1]?.disk).toBe(disk.replace(own, '/root/.local/state'));
+  const listed = readFileSync(path.join(left, 'adfa4f22/disks.txt'), 'utf8');
+  for (const each of [fileOf(disk), rootOf(disk), fileOf(snapshotOf(disk))])
+    expect(listed).toContain(` ${path.relative(path.join(own, 'relais'), each)} `);
 });

@@ -160,7 +160,7 @@ const withoutPowerOn = async (lab: Lab, host: LabHost, work: () => Promise<void>
   }
 };
 
-const snapshotOf = (disk: string): string => join(disk, 'snapshot');
+export const snapshotOf = (disk: string): string => join(disk, 'snapshot');
 
 const ownDiskOf = ({ name, disk, vm }: LabHost): string => {
   if (vm !== undefined) return vm.folder;

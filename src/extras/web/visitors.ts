@@ -30,7 +30,7 @@ export const readVisitors = async (config: ClusterConfig, context: ActionEnviron
   return visitorsOf(answers, Date.now() / 1000);
 };
 
-const minutesFile = '/var/lib/relais/visitors/minutes';
+export const minutesFile = '/var/lib/relais/visitors/minutes';
 
 export type NodeMinutes =
   | { readonly kind: 'counts'; readonly clockS: number; readonly minutes: readonly Counts[] }

@@ -1,0 +1,5 @@
+<?php
+if ($_GET || $_COOKIE) session_start();
+if (isset($_GET['login'])) $_SESSION['user'] = $_GET['login'];
+if (isset($_GET['logout'])) session_destroy();
+echo $_SESSION['user'] ?? 'nobody';
