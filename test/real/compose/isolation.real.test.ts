@@ -1,4 +1,4 @@
-/** Two stacks and a PHP site of a released relais become isolated, get further ports, and keep both through their life. */
+/** Two stacks and a PHP site become isolated, get further ports, and keep both through their life. */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,7 +6,6 @@ import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { realHostsImpossible } from '../../../src/extras/lab/choose-engine.ts';
 import { hostOfLab } from '../../../src/extras/lab/log-in.ts';
-import { checkOutRelais } from '../../real/earlier-relais.ts';
 import { writeFiles } from '../../stories/scene.ts';
 import { labForTests } from '../../support/lab-for-tests.ts';
 import { adminOf, patiently } from '../admin.ts';
@@ -94,11 +93,9 @@ services:
 
   beforeAll(() => Promise.all(['web1', 'web2'].map((each) => on(each, prepareNode))));
 
-  it('reach each other with a released relais', async () => {
-    write(1);
-    using released = checkOutRelais('adfa4f22');
-    const { exitCode, stdout, stderr } = await released.run(folder, apply);
-    expect(exitCode, stdout + stderr).toBe(0);
+  it('reach each other with isolated: no', async () => {
+    write(1, 'isolated: no', 'isolated: no');
+    await relais(...apply);
     await expectBoth('open');
   });
 
