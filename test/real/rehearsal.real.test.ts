@@ -1,4 +1,4 @@
-/** A released relais has made a site and its store. Today's rehearses a restore while visitors write, and then begins a new store with a new password. */
+/** A restore is rehearsed while visitors write. Then the site begins a new store with a new password. */
 import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -10,12 +10,8 @@ import { offsiteProgram, offsiteState } from '../../src/subjects/offsite/node-fi
 import { labForTests } from '../support/lab-for-tests.ts';
 import { makeRowsTable, missingIn, pagesForRows, writeRowsWhile } from '../support/numbered-rows.ts';
 import { adminOf, patiently } from './admin.ts';
-import { checkOutRelais, isEarlierRelaisThere } from './earlier-relais.ts';
 
-const impossible = (await realHostsImpossible()) ?? (isEarlierRelaisThere ? undefined : 'no history of relais is here');
-
-/** The first release with stores off the site. */
-const released = '100ab147';
+const impossible = await realHostsImpossible();
 
 const [nodes, spares] = [
   ['one', 'two'],
@@ -70,9 +66,7 @@ services:
     apache: { packages: [php-mysql], sites: { rows.test: { root: ./site, php: yes, user: www-data } } }
 `,
     );
-    using earlier = checkOutRelais(released);
-    const { exitCode, stderr } = await earlier.run(folder, ['apply', '--yes']);
-    expect(exitCode, stderr).toBe(0);
+    await relais('apply', '--yes', '--output', 'plain');
     await on('one', 'mariadb --no-defaults -e "$1"', makeRowsTable);
     for (const node of nodes)
       await on(
@@ -121,7 +115,6 @@ echo '* * * * * root touch /var/tmp/mailed' >/etc/cron.d/mail`,
   }, 1_800_000);
 
   it('gets a new password only with a new store, which the old password does not open', async () => {
-    await relais('apply', '--yes', '--output', 'plain');
     const password = path.join(folder, 'backup-password');
     renameSync(password, `${password}.old`);
     writeFileSync(password, 'another password of a test\n', { mode: 0o600 });
