@@ -43,7 +43,7 @@ const privateFormats = (): number => {
 };
 
 const ceilings: readonly (readonly [string, number, () => number])[] = [
-  ['lines of Perl', 5060, () => lines('src/*.pl')],
+  ['lines of Perl', 5059, () => lines('src/*.pl')],
   ['lines of Python outside of the package', 838, () => lines(...python, ':!src/node/relais')],
   ['programs of more than 300 lines', 5, () => lengths(...programs).filter((count) => count > 300).length],
   ['Python files that import subprocess', 1, () => filesWith('^ *(import|from) .*\\bsubprocess\\b', ...python)],
@@ -54,14 +54,14 @@ const ceilings: readonly (readonly [string, number, () => number])[] = [
   ],
   [
     'files that define "is the address here"',
-    6,
+    3,
     () => filesWith('^(def|sub) (is_here|is_local|serves|has_address|find_held)\\b|^is_local\\(', ...programs),
   ],
-  ['files that spell a name under /run/relais-', 11, () => filesWith('/run/relais-', ...code)],
-  ['settings files in a private format', 7, privateFormats],
+  ['files that spell a name under /run/relais-', 10, () => filesWith('/run/relais-', ...code)],
+  ['settings files in a private format', 4, privateFormats],
   [
     'program files of one example',
-    35,
+    6,
     () => matches(`${onNodes}/usr/(local/lib/relais|lib/ocf|sbin)/`, 'test/machines/fence-devices.txt'),
   ],
   ['daemons', 28, () => matches('Restart=always', 'src/subjects/*.ts', ':!*.test.ts')],
@@ -70,7 +70,7 @@ const ceilings: readonly (readonly [string, number, () => number])[] = [
     0,
     () => matches("^(export .*|\\}) from '\\./", ':(glob)src/subjects/*.ts', ':!*.test.ts'),
   ],
-  ['files that build an old commit', 8, () => filesWith('checkOutRelais\\(', 'test', 'bench', ':!test/ceilings.*')],
+  ['files that build an old commit', 0, () => filesWith('worktree', 'test/*.ts', 'bench', ':!test/ceilings.*')],
   ['said, in the place of output', 0, () => grep('-hw', 'said', ...code, ...ofCopies).filter(isOurWord).length],
   ['said, in the copies of files and SQLite', 46, () => matches('\\bsaid\\b', ...copies, ':!*.test.ts')],
   ['Wishes, in the place of Options', 0, () => matches('Wishes', ...code)],
