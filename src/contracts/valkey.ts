@@ -24,7 +24,7 @@ export const stackSettingsSchema = settingsSchema.extend({
 
 export type StackValkeySettings = z.output<typeof stackSettingsSchema>;
 
-/** The answer of `valkey state`. A new field is optional: until its next apply, a node has the old program. */
+/** The answer of `valkey state`. */
 export const stateSchema = z.object({
   role: z.enum(['writes', 'copy', 'stopped']),
   /** A copy that gets each write. */
