@@ -101,7 +101,7 @@ services:
 
   it('are isolated by the next apply, as its plan says, without a failed request', async () => {
     write(1);
-    expect((await run('plan')).stdout).toContain('isolation of git, wiki');
+    expect((await run('plan')).stdout).toContain('PHP does not see the volumes of stacks');
     expect(await answersDuring(askAll, () => relais(...apply))).toEqual(['ok,ok,ok']);
     await expectBoth('closed');
     expect(await ask('blog', '?file=/var/lib/relais-files/compose-wiki/cert.pem')).toBe('closed');
