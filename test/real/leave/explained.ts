@@ -61,7 +61,7 @@ const ofSite: readonly Explanation[] = [
   {
     why: 'certificates are renewed, and backups made every night',
     lines:
-      /^\+ (unit |file \/etc\/systemd\/system\/(timers\.target\.wants\/)?)site-(certificates|backup)\.(service|timer)$|^\+ file \/etc\/site\/(certificates|backups|acme-authority\.pem)$/,
+      /^\+ (unit |file \/etc\/systemd\/system\/(timers\.target\.wants\/)?)site-(certificates|backup)\.(service|timer)$|^\+ file \/etc\/site\/(certificates\.sh|backups|acme-authority\.pem)$/,
   },
   {
     why: 'the configuration of the site, with its certificate',
