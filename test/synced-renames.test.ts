@@ -62,7 +62,9 @@ it.each([
 it('every program that renames a file into place syncs, or is listed with its reason', () => {
   const found = readdirSync(src, { recursive: true, encoding: 'utf8' })
     // The lab stands for the hardware, and the importers only read other programs' commands.
-    .filter((file) => /\.(?:sh|pl|py|ts)$/.test(file) && !/\.test\.ts$|^extras\/(?:lab|import)\//.test(file))
+    .filter(
+      (file) => /\.(?:sh|pl|py|ts)$/.test(file) && !/\.test\.ts$|^node\/tests\/|^extras\/(?:lab|import)\//.test(file),
+    )
     .filter((file) => isUnsynced(readFileSync(path.join(src, file), 'utf8')));
   expect(
     found.filter((file) => !(file in exceptions)),
