@@ -21,6 +21,9 @@ REPOSITORIES = ("all", "log")
 CACHE = f"{ROOT}/var/cache/relais-offsite"
 # restic tries again for a quarter of an hour, and the next turn is in seconds.
 MOST_RETRIES = 5
+# Another restic has removed its lock since this one listed it. restic retries for up to a minute, and then continues.
+# It is not started again instead: version 0.14 leaves its own lock if it is interrupted while it reads the others.
+REMOVED_LOCK = re.compile(rb"Load\(<lock/\w+>.* does not exist")
 LOCKED = "The store is locked"
 NO_REPOSITORY = "The store has no backups. If it was emptied, begin again: relais backup now"
 
@@ -125,6 +128,8 @@ def run_restic(repository: str, command: Sequence[str], stdin: Stream, limit_s: 
 
 def collect_errors(process: Process, lines: list[str]) -> None:
     for line in process.stderr or ():
+        if REMOVED_LOCK.search(line):
+            continue
         lines.append(line.decode(errors="replace").strip())
         if b"retrying after" in line and sum("retrying after" in each for each in lines[-50:]) >= MOST_RETRIES:
             interrupt(process)
@@ -197,7 +202,11 @@ def explain(lines: list[str], repository: str) -> str:
         if found := re.search(pattern, text):
             return sentence.replace("{}", found.group(0).strip())
     retried = [line for line in lines if "retrying after" in line]
-    return (retried[-1][:400] if retried else find_reason(text)) or "restic did not finish in time."
+    if not retried:
+        return find_reason(text) or "restic did not finish in time."
+    # A retry may have succeeded. But after an interrupt, only the retry has the cause.
+    fatal = [line for line in lines if "Fatal: " in line and "context canceled" not in line]
+    return (fatal or retried)[-1][:400]
 
 
 def explain_lock(text: str, repository: str) -> str:
