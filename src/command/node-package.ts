@@ -12,19 +12,23 @@ export const packageFolder = (programs = programsFolder): string => `${programs}
 
 const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');
 
+/** Without the modules that only `relais lab` installs. */
+const textsForNodes = (): Texts =>
+  Object.fromEntries(Object.entries(packageTexts()).filter(([path]) => !path.startsWith('relais/lab_kernel/')));
+
 let digest: string | undefined;
 
 /** As sha256sum(1) prints it for the lines of sha256sum about all modules. */
 export const packageDigest = (): string =>
   (digest ??= sha256(
-    Object.entries(packageTexts())
+    Object.entries(textsForNodes())
       .map(([name, text]) => `${sha256(text)}  ${name}\n`)
       .join(''),
   ));
 
 /** Also for machines that are not nodes. @param byName programs that come with it. Each gets a link in the folder */
 export const installPackage = (programs = programsFolder, byName: Texts = {}): Command => {
-  const texts = packageTexts();
+  const texts = textsForNodes();
   const own = Object.fromEntries(Object.entries(byName).map(([name, text]) => [`programs/${name}`, text]));
   const words = ['install', packageFolder(programs), packageDigest()];
   const install = command('python3', '-I', '-c', texts['relais/install.py'] ?? '', ...words);

@@ -21,6 +21,8 @@ interface TestLabPlan {
   readonly hosts?: HostKind;
   /** Each host has a watchdog, as with `fencing: watchdog`. */
   readonly watchdogs?: true;
+  /** Each host has DRBD, as for a file with mirrored volumes. */
+  readonly volumes?: true;
 }
 
 /** With RELAIS_KEEP_LAB=WORD, a lab is called WORD-NAME, stays after the tests, and is used again as it is. */
@@ -33,6 +35,7 @@ export const labForTests = ({
   nodes,
   hosts = 'bare',
   watchdogs,
+  volumes,
 }: TestLabPlan): { readonly lab: () => Lab } => {
   let raised: Lab | undefined;
   // Only for the first failure: the later ones usually follow from it.
@@ -45,6 +48,7 @@ export const labForTests = ({
       hosts: nodes.map((node) => (typeof node === 'string' ? { name: node } : node)),
       packages: packagesOf(hosts),
       watchdogs,
+      volumes,
     });
   });
   afterEach(async ({ task: { name: title, result } }) => {

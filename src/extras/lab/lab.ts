@@ -23,6 +23,8 @@ export interface Lab {
   readonly bmcs?: readonly BmcPlan[];
   /** Whether each node has a watchdog. */
   readonly watchdogs?: true;
+  /** Whether its hosts have DRBD: see second-kernel/. */
+  readonly volumes?: true;
   /** Providers of the file, whose APIs the lab answers. */
   readonly providers?: readonly LabProvider[];
   /** Present if each network is a separate place, and the client is in a further one: see sites/. */
@@ -135,6 +137,8 @@ export interface LabPlan {
   readonly bmcs?: readonly BmcPlan[];
   /** Set for `fencing: watchdog` in the file. */
   readonly watchdogs?: true;
+  /** Set for a file with mirrored volumes, which need DRBD. */
+  readonly volumes?: true;
   /** Providers of the file. */
   readonly providers?: readonly LabProvider[];
   /** For nodes without a common network. */

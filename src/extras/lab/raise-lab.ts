@@ -24,6 +24,7 @@ import { makeHost } from './make-host.ts';
 import { layNetworks } from './networks.ts';
 import { givePower } from './power.ts';
 import { ensureProviders, refuseMovingAddresses } from './provider-host.ts';
+import { giveSecondKernel, needsSecondKernel } from './second-kernel/second-kernel.ts';
 import { ensureNameServers } from './sites/name-servers.ts';
 import { layRoutes } from './sites/routes.ts';
 import { refuseVms, withVms } from './vm/choose-vms.ts';
@@ -52,6 +53,7 @@ export const raiseLab = async (plan: LabPlan, report: Report = () => {}, signal?
     const cut = await cutCables(lab);
     const hosts = [...lab.hosts.filter((host) => isNamed(plan, host)), lab.client];
     const isMissing = ({ container }: LabHost): boolean => (states.get(container) ?? 'new') === 'new';
+    const isPluggedIn = ({ links }: LabHost): boolean => !cut.has(links[0]?.outside ?? '');
     const needsDisk = hosts.some((host) => isMissing(host) && host.disk !== undefined);
     const prepared = needsDisk ? await prepareImage(lab.image, report, signal) : undefined;
     await prepareVms(engine, lab, hosts.filter(isMissing).filter(isVm), report, signal);
@@ -65,7 +67,7 @@ export const raiseLab = async (plan: LabPlan, report: Report = () => {}, signal?
           if (isMissing(host)) await makeHost(engine, lab, host, prepared);
           const outcome = await givePower(engine, lab, host);
           // Nobody can log in to a host whose cable was cut on purpose.
-          if (!cut.has(host.links[0]?.outside ?? '')) await awaitLogin(lab, host, 60_000, signal);
+          if (isPluggedIn(host)) await awaitLogin(lab, host, 60_000, signal);
           return outcome;
         }),
       ),
@@ -73,6 +75,9 @@ export const raiseLab = async (plan: LabPlan, report: Report = () => {}, signal?
     const limit = limitOfPowerCuts(lab.hosts);
     if (limit !== undefined) report({ kind: 'said', text: limit });
     await ensureNameServers(lab, report);
+    // After the name servers, which apt may need.
+    const withDrbd = hosts.filter((host) => needsSecondKernel(lab, host) && isPluggedIn(host));
+    await giveSecondKernels(engine, withDrbd, report, signal);
     await ensureProviders(lab);
     const bmcs = plan.bmcs ?? lab.bmcs;
     return bmcs === undefined ? lab : await ensureBmcs(lab, bmcs, report, signal);
@@ -93,6 +98,24 @@ const prepareVms = async (
   if (limit !== undefined) report({ kind: 'said', text: limit });
   await needPackage('mkfs.ext4', 'e2fsprogs', report, signal);
   for (const { vm } of hosts) await ensureVmImages(engine, lab, vm.kind, report, signal);
+};
+
+const giveSecondKernels = async (
+  engine: LabEngine,
+  hosts: readonly LabHost[],
+  report: Report,
+  signal?: AbortSignal,
+): Promise<void> => {
+  await Promise.all(
+    hosts.map((host) =>
+      runStep(
+        report,
+        { id: `lab/second-kernel/${host.name}`, host: host.name, title: `Give ${host.name} a kernel with DRBD` },
+        () => giveSecondKernel(engine, host, signal),
+        (outcome) => outcome,
+      ),
+    ),
+  );
 };
 
 const programs = [
@@ -152,12 +175,13 @@ const newLab = async (plan: LabPlan, engine: LabEngine, image: string): Promise<
 });
 
 const wishesOf = (
-  { file, watchdogs, providers, sites }: LabPlan,
+  { file, watchdogs, volumes, providers, sites }: LabPlan,
   known?: Lab,
-): Pick<Lab, 'file' | 'watchdogs' | 'providers' | 'sites'> => ({
+): Pick<Lab, 'file' | 'watchdogs' | 'volumes' | 'providers' | 'sites'> => ({
   ...(sites !== undefined && { sites: { ...sites, distance: known?.sites?.distance ?? usualDistance } }),
   ...(file !== undefined && { file }),
   ...(watchdogs !== undefined && { watchdogs }),
+  ...(volumes !== undefined && { volumes }),
   ...(providers !== undefined && { providers }),
 });
 

@@ -13,6 +13,7 @@ import { lockPower } from './lab-lock.ts';
 import { awaitLogin, hostOfLab } from './log-in.ts';
 import { makeHost } from './make-host.ts';
 import { cutPower, givePower } from './power.ts';
+import { giveSecondKernel, needsSecondKernel } from './second-kernel/second-kernel.ts';
 import { copyVmDisk } from './vm/make-vm.ts';
 
 /**
@@ -147,7 +148,9 @@ const replaceDisk = async (
     await replace();
   });
   await givePower(engine, lab, host);
-  if (!(await cutCables(lab)).has(host.links[0]?.outside ?? '')) await awaitLogin(lab, host, 60_000, signal);
+  if ((await cutCables(lab)).has(host.links[0]?.outside ?? '')) return;
+  await awaitLogin(lab, host, 60_000, signal);
+  if (needsSecondKernel(lab, host)) await giveSecondKernel(engine, host, signal);
 };
 
 /** A BMC or a provider may want to power on the host during that time. */

@@ -77,6 +77,12 @@ const powerOnScript = (beforeInit: readonly string[]): string =>
     'exec "$@"',
   ].join('\n');
 
+/** FUSE and loop devices. The rules can't be added later, so each host has them, but only one with a second kernel has the nodes in /dev. */
+const forSecondKernel = ['c 10:229', 'c 10:237', 'b 7:*'].flatMap((device) => [
+  '--device-cgroup-rule',
+  `${device} rwm`,
+]);
+
 /** 128 and the number of SIGKILL. */
 const killedExitCode = '137';
 
@@ -185,6 +191,7 @@ export const containerEngine = (quirks: EngineQuirks): LabEngine => {
           ...labels,
           ...volumes,
           ...devices.flatMap((device) => ['--device', device]),
+          ...forSecondKernel,
           ...systemd,
           ...rights,
           ...disk,
