@@ -14,11 +14,12 @@ echo "$host_name" >/proc/sys/kernel/hostname
 echo "$first_port $last_port" >/proc/sys/net/ipv4/ip_local_port_range
 echo >/proc/sys/kernel/hotplug
 
-# vec0 leads to the host's daemon, and vec1 to the other nodes.
+# vec0 leads to the host's daemon, and vec1 to the other nodes. It would lose its route with its last address.
 ip -batch - <<END
 link set lo up
 address add $guest_ip/30 dev vec0
 link set vec0 up
+address add 192.0.0.4/32 dev vec1
 link set vec1 arp off gso_max_size 16384 up
 route add default dev vec1
 END

@@ -105,6 +105,8 @@ describe.skipIf(impossible !== undefined).each(releases)('DRBD on lab hosts with
   }, 900_000);
 
   it('moves the volume back and forth, and shows no old content', async () => {
+    // Its mount namespace has a copy of the mount.
+    await on('one', 'systemd-run --quiet --service-type exec --property PrivateTmp=yes sleep 600');
     for (const [from, to, was, next] of [
       ['one', 'two', 'first', 'second'],
       ['two', 'one', 'second', 'third'],
@@ -164,6 +166,21 @@ describe.skipIf(impossible !== undefined).each(releases)('DRBD on lab hosts with
     await on('two', `nft '${rules}'`);
     await until('one', 'drbdadm cstate web | grep -x WFConnection');
     await on('two', 'nft delete table ip test');
+    await untilMirrored();
+  });
+
+  it('connects from an address that comes later, as that of a tunnel does', async () => {
+    const { address } = hostOfLab(lab(), 'one');
+    const later = address.replace(/\d+$/, '99');
+    await on('one', 'drbdadm disconnect web');
+    await onBoth(`drbdadm disconnect --force web; sed -i 's/${address}:/${later}:/' /etc/drbd.d/relais-web.res`);
+    expect(await on('one', '! drbdadm connect web 2>&1')).toContain(`IP ${later} not found`);
+    await on('one', `ip address add ${later}/32 dev eth0`);
+    await onBoth('drbdadm connect web');
+    await untilMirrored();
+    await on('one', 'drbdadm disconnect web');
+    await onBoth(`drbdadm disconnect --force web; sed -i 's/${later}:/${address}:/' /etc/drbd.d/relais-web.res; sync`);
+    await onBoth('drbdadm connect web');
     await untilMirrored();
   });
 
