@@ -172,13 +172,11 @@ describe.skipIf(impossible !== undefined).each(releases)('DRBD on lab hosts with
   it('connects from an address that comes later, as that of a tunnel does', async () => {
     const { address } = hostOfLab(lab(), 'one');
     const later = address.replace(/\d+$/, '99');
-    await on('one', 'drbdadm disconnect web');
     await onBoth(`drbdadm disconnect --force web; sed -i 's/${address}:/${later}:/' /etc/drbd.d/relais-web.res`);
     expect(await on('one', '! drbdadm connect web 2>&1')).toContain(`IP ${later} not found`);
     await on('one', `ip address add ${later}/32 dev eth0`);
     await onBoth('drbdadm connect web');
     await untilMirrored();
-    await on('one', 'drbdadm disconnect web');
     await onBoth(`drbdadm disconnect --force web; sed -i 's/${later}:/${address}:/' /etc/drbd.d/relais-web.res; sync`);
     await onBoth('drbdadm connect web');
     await untilMirrored();
