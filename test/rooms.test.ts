@@ -25,6 +25,7 @@ const subjectOrder = [
   ...['sessions', 'fencing', 'program-data', 'compose', 'valkey', 'node-key', 'sqlite', 'offsite', 'setup', 'firewall'],
   ...[
     'current',
+    'volume',
     'set-aside',
     'priority',
     'metrics',

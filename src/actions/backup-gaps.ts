@@ -10,7 +10,9 @@ export const listLeftOut = ({
   services,
   backups,
 }: Pick<ClusterConfig, 'services' | 'backups'>): readonly Diagnostic[] => {
-  const folders = [...new Set(services.flatMap(({ sync = [] }) => sync))].toSorted();
+  const folders = [
+    ...new Set(services.flatMap(({ sync = [], mirrored = [] }) => [...sync, ...mirrored.map(({ folder }) => folder)])),
+  ].toSorted();
   const left = [...folders, ...(services.some(({ tls }) => tls?.issuer === 'own') ? [authorityFolder] : [])];
   if (left.length === 0 || backups !== undefined) return [];
   return [

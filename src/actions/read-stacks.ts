@@ -5,6 +5,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { quote } from '../command/quote.ts';
 import { addressesOf, type ClusterConfig, type ServerConfig, type ServiceConfig } from '../config/cluster-config.ts';
+import { whyNoMirror, withMirroredFolders } from '../config/mirrored-folders.ts';
 import { portsOf, serversOf } from '../config/servers.ts';
 import { bytesOf, escapeBytes } from '../formats/bytes-as-text.ts';
 import type { Claimant } from '../subjects/compose/clashes.ts';
@@ -76,7 +77,7 @@ const secretFilesIn = (part: unknown): readonly string[] => {
 
 export const withStacks = (config: ClusterConfig, cwd: string): ClusterConfig => {
   const around: Around = { config, cwd, taken: portsOfSites(config), secrets: secretFilesIn(config), earlier: [] };
-  return {
+  return withMirroredFolders({
     ...config,
     services: config.services.map((service) =>
       service.server?.compose === undefined
@@ -89,7 +90,7 @@ export const withStacks = (config: ClusterConfig, cwd: string): ClusterConfig =>
         ? backend
         : { ...backend, server: withStack(backend.name, backend.server, service, around) };
     }),
-  };
+  });
 };
 
 interface Around {
@@ -126,6 +127,7 @@ const withStack = (
     ...{
       engines: (service.databases ?? []).map(({ engine }) => engine),
       hasValkey: service.valkey !== undefined,
+      noMirror: whyNoMirror(config),
       taken,
     },
     earlier: [...earlier],

@@ -32,6 +32,7 @@ export const runPaths = {
   sessions: '/run/relais-sessions',
   stackValkeys: '/run/relais-valkeys',
   valkey: '/run/relais-valkey',
+  volumes: '/run/relais-volumes',
 
   // While a command of relais works
   drillDevice: '/run/relais-drill-device',

@@ -150,6 +150,8 @@ export interface ServiceConfig {
   readonly syncOptions?: readonly SyncOptions[];
   /** The folders that the file itself names under `sync:`. */
   readonly syncEntries?: readonly { readonly folder: string; readonly place: Place }[];
+  /** Folders that are mounted only on the node with the address, and mirrored block by block. They are not in `sync`. */
+  readonly mirrored?: readonly MirroredFolder[];
   /** The database servers of its programs, with the same data on every node. Absent without any. */
   readonly databases?: readonly DatabaseConfig[];
   /** Commands that run at their times on the node with the address. */
@@ -160,6 +162,15 @@ export interface ServiceConfig {
   readonly valkey?: Place;
   /** IDs of other objects in the CIB that this service replaces. */
   readonly replaces?: readonly string[];
+  readonly place: Place;
+}
+
+export interface MirroredFolder {
+  /** That of its stack. */
+  readonly name: string;
+  readonly folder: string;
+  /** Patterns that the backups leave out. */
+  readonly except?: readonly string[] | undefined;
   readonly place: Place;
 }
 

@@ -6,7 +6,7 @@ import { isOnOneNode } from './site-config.ts';
 
 /** A service, or a program without its own address. */
 export type Served = Pick<ServiceConfig, 'name' | 'server' | 'tls'> &
-  Partial<Pick<ServiceConfig, 'address' | 'moreAddresses' | 'sync' | 'valkey' | 'databases'>>;
+  Partial<Pick<ServiceConfig, 'address' | 'moreAddresses' | 'sync' | 'mirrored' | 'valkey' | 'databases'>>;
 
 /** Returns the site that answers for unknown names, if any. @param services all with one kind of server */
 export const defaultSiteOf = (services: readonly Served[]): SiteConfig | undefined => {
@@ -20,6 +20,7 @@ export const defaultSiteOf = (services: readonly Served[]): SiteConfig | undefin
 /** Known without the subjects, for Pacemaker's time limits. MariaDB and PHP's sessions accept writes on all nodes, so they are no parts. */
 export const hasParts = (service: Served): boolean =>
   (service.sync ?? []).length > 0 ||
+  service.mirrored !== undefined ||
   service.server?.sites.some(isOnOneNode) === true ||
   service.valkey !== undefined ||
   service.address?.door !== undefined ||

@@ -1,5 +1,7 @@
 /** The names that a stack has on the nodes. */
 
+import { createHash } from 'node:crypto';
+
 interface Named {
   readonly volumeOptions?: Readonly<Record<string, { readonly name?: string | undefined }>>;
 }
@@ -13,6 +15,10 @@ export const stackUser = (service: string): string => `compose-${service.toLower
 
 /** Has a folder for each volume that is copied. */
 export const volumesFolder = (service: string): string => `/srv/volumes/${service}`;
+
+/** For a mirrored volume: DRBD's port and minor number, and the number of its queue. No other line of the file changes it. */
+export const volumeNumber = (name: string): number =>
+  12_000 + (createHash('sha256').update(name).digest().readUInt16BE() % 4000);
 
 /** The name of a volume's folder on the nodes. */
 export const folderOf = (key: string, { volumeOptions = {} }: Named = {}): string =>

@@ -98,6 +98,8 @@ export const stackDefinitionSchema = z.object({
   owner: z.int().optional(),
   /** Only the folder above the copied volumes belongs to `owner`. */
   keepsOwners: flag,
+  /** Its `copied` volumes are on the mirrored volume with this number. They keep their owners, and there is no `owner`. */
+  volumeNumber: z.int().optional(),
   page: z.string().optional(),
   account: accountSchema.optional(),
   /** Absent if a plain database is enough. */

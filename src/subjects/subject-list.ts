@@ -41,6 +41,7 @@ import { updates } from './updates/updates.ts';
 import { uploads } from './uploads/uploads.ts';
 import { valkey } from './valkey/valkey.ts';
 import { visitors } from './visitors/visitors.ts';
+import { volume } from './volume/volume.ts';
 import { websites } from './websites/websites.ts';
 import { workers } from './workers/workers.ts';
 
@@ -76,6 +77,8 @@ const byName = {
   jobs,
   // After the copies that it looks at.
   current,
+  // After the key for the arbiter, and before the stacks that mount it.
+  volume,
   workers,
   stacks,
   migrations,

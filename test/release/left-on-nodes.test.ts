@@ -185,10 +185,11 @@ describe('of adfa4f22', () => {
   });
 
   it('the key of the tunnel, and the mark of a node that no longer serves alone', async () => {
-    const before = `from unittest.mock import Mock
+    const before = `from unittest.mock import patch
 from relais.ingress import table, tunnel
-tunnel.call = lambda *_, stdin: ""
-text = tunnel.configuration(Mock(number=1, other=""), Path(given + tunnel.NODE_KEY).read_text())`;
+from relais.system import wireguard
+with patch.object(wireguard, "run", return_value=""):
+    text = wireguard.configuration(Path(given + wireguard.NODE_KEY).read_text(), tunnel.PURPOSE, 1, "", 0)`;
     const [text, isUsed] = (await evaluate('adfa4f22/one', before, '[text, os.path.exists(given + table.USED)]')) as [
       string,
       boolean,

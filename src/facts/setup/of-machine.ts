@@ -16,6 +16,7 @@ const relaisFiles = [
 export const ofRelaisInEtc = inEtc(relaisFiles);
 
 const ownFiles = [
+  'drbd\\.d/relais-.*',
   ...relaisFiles,
   'dhcpcd\\..*|resolvconf(\\.conf|/.*)|iproute2/.*|\\.resolv\\.conf.*',
   '\\.pwd\\.lock|\\.updated|(passwd|group|shadow|gshadow|subuid|subgid)-?|machine-id|hostname|hosts(\\.allow|\\.deny)?|fstab|mtab|adjtime|mailname',

@@ -21,7 +21,7 @@ const preferScore = '100';
 const wellScore = '1000';
 
 /** Higher than any preference. Lower than that of the web server, because some sites may not need the program. */
-const programScore = '400';
+export const programScore = '400';
 
 export const addressResource = (service: ServiceConfig): Resource => {
   const server = serverOf(service);
@@ -75,6 +75,9 @@ const hasFiles = ({ sync = [] }: Pick<ServiceConfig, 'sync'>): boolean => sync.l
 /** The node attribute that is 1 if the node has all files of the service. hand-over.pl sets it. */
 const filesAttribute = ({ name }: Pick<ServiceConfig, 'name'>): string => `files-complete-${name}`;
 
+/** The same for a mirrored volume. src/node/relais/volume/watch.py sets it. */
+export const volumeAttribute = (name: string): string => `volume-complete-${name}`;
+
 /**
  * The further addresses, as the address agent reads them: see src/subjects/address/address.sh. They are in the same resource, so that all move together. Only
  * the first one decides: if another one is not available, the agent tries again every 2 s. As a failure of the resource, that would stop the first one, too.
@@ -91,7 +94,9 @@ export const addressConstraints = (
   const { name, prefer } = service;
   const server = serverOf(service);
   // The address moves back only when the returned node has everything that was written during that time.
-  const complete = hasFiles(service) ? { [filesAttribute(service)]: '1' } : {};
+  const volumes = (service.mirrored ?? []).map((each) => volumeAttribute(each.name));
+  const attributes = [...(hasFiles(service) ? [filesAttribute(service)] : []), ...volumes];
+  const complete = Object.fromEntries(attributes.map((each) => [each, '1']));
   const home = (answers: Readonly<Record<string, string>>): readonly Constraint[] => {
     if (prefer === undefined) return [];
     const constraint = `${name}-prefers-${prefer}`;

@@ -27,13 +27,13 @@ export const checkAnswers = (
 ): void => {
   const { wishes, compose, refuse } = reading;
   const isOpen = ({ key }: { readonly key: string }): boolean => !Object.hasOwn(wishes.volumes, key);
-  // The files of a database that stays a container can't be copied.
+  // A server under `keep:` is a cache.
   const open = programs.flatMap(({ name, volumes, role }) =>
     within(reading, name, () =>
       volumes.filter((each) => isOpen(each) && !isEngineSocket(each) && needsAnswer(each, reading)),
     )
       .flat()
-      .map(({ key }) => [key, role === undefined ? 'sync' : 'no'] as const),
+      .map(({ key }) => [key, role !== undefined && wishes.keep.includes(name) ? 'no' : 'sync'] as const),
   );
   const answers = new Map(open);
   for (const key of [...answers.keys()]) {

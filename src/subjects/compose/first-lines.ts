@@ -11,7 +11,7 @@ import { isEngineSocket, needsAnswer } from './mounts.ts';
 import { embeddedDatabaseOf } from './overlap.ts';
 import { readCompose } from './read-compose.ts';
 import { type Reading, within } from './reading.ts';
-import { readServices } from './sort-services.ts';
+import { isOwnServer, readServices } from './sort-services.ts';
 import { labelledPort } from './visited-port.ts';
 import { ownersOf, writes } from './volume-owner.ts';
 
@@ -44,7 +44,7 @@ export const firstLines = (file: string, shown: string, disk: Disk, newStack?: N
   const empty: ComposeConfig = { file, volumes: {}, writesAs: {}, without: [], keep: [], extensions: [], pulled: '' };
   const reading: Reading = { name: 'web', wishes: empty, compose, disk, refuse: () => {} };
   const services = readServices(reading);
-  const programs = services.filter(({ role }) => role === undefined);
+  const programs = services.filter((each) => each.role === undefined || isOwnServer(each, empty));
   const open = programs.flatMap(({ name, volumes }) =>
     within(reading, name, () => volumes.filter((each) => !isEngineSocket(each) && needsAnswer(each, reading))).flat(),
   );
@@ -72,7 +72,10 @@ export const firstLines = (file: string, shown: string, disk: Disk, newStack?: N
   const kinds = services.map(({ role }) => role?.kind);
   const database = kinds.find((kind) => kind === 'postgresql' || kind === 'mariadb');
   const withRoot = programs.filter((each) => keepsFilesOfRoot(each.reference) && writes(each, wishes));
-  const asAny = [...new Set([...ownersOf(programs, wishes).demoted, ...withRoot.map(({ name }) => name)])];
+  // A mirrored volume keeps the owner of each file.
+  const asAny = kinds.includes('other database')
+    ? []
+    : [...new Set([...ownersOf(programs, wishes).demoted, ...withRoot.map(({ name }) => name)])];
   const [port] = newStack === 'behind a site' ? within(reading, '', () => labelledPort(programs)) : [];
   const ofService = [
     ...(database === undefined

@@ -27,13 +27,10 @@ const repositoryOf = (reference: string): string => reference.replace(/^[^/]+\//
 
 export type Role =
   | { readonly kind: 'postgresql' | 'mariadb' | 'valkey' }
-  /** Its data can't be kept twice. `why` completes a sentence about the service. */
+  /** Its files can't be copied one by one. `why` completes a sentence about the service. */
   | { readonly kind: 'other database' | 'impossible'; readonly why: string };
 
-const otherDatabase = (title: string): Role => ({
-  kind: 'other database',
-  why: `is ${title}, whose data relais can't keep on two machines`,
-});
+const otherDatabase = (title: string): Role => ({ kind: 'other database', why: `is ${title}` });
 
 const roles: readonly (readonly [RegExp, Role])[] = [
   [

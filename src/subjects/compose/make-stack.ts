@@ -2,7 +2,7 @@
 
 import path from 'node:path';
 import { secret } from '../../command/secret.ts';
-import { folderOf, volumesFolder } from '../../config/stack-names.ts';
+import { folderOf, volumeNumber, volumesFolder } from '../../config/stack-names.ts';
 import { type Diagnostic, eachOnce, fault, type Place } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import { withAccount } from './account.ts';
@@ -20,7 +20,7 @@ import { readCompose } from './read-compose.ts';
 import { type Reading, type ServiceRead, within } from './reading.ts';
 import { replaceServers } from './replace-servers.ts';
 import { withServerVersion } from './replaced-servers.ts';
-import { checkServices, isReplaced, type Offered, readServices } from './sort-services.ts';
+import { checkServices, isOwnServer, isReplaced, type Offered, readServices } from './sort-services.ts';
 import { notingSources } from './sources.ts';
 import type { Claim, Container, Mount, Stack, StackDefinition } from './stack.ts';
 import { findRisks } from './stack-risks.ts';
@@ -79,14 +79,18 @@ export const makeStack = (asked: StackOptions, given: Disk): Stack => {
   const services = readServices(reading);
   checkServices(services, asked, reading);
   const replaced = services.filter((each) => isReplaced(each, wishes));
+  const ownServers = asked.noMirror === undefined ? services.filter((each) => isOwnServer(each, wishes)) : [];
   const written = services.filter(
-    (each) => !replaced.includes(each) && (each.role === undefined || wishes.keep.includes(each.name)),
+    (each) =>
+      !replaced.includes(each) &&
+      (each.role === undefined || wishes.keep.includes(each.name) || ownServers.includes(each)),
   );
   const { account, database, valkey, servers, ...ofServers } = replaceServers(replaced, written, reading);
   const programs = written.map((each) => withAccount(withServerVersion(each, replaced), account));
   checkAnswers(programs, replaced, reading);
   checkProject(programs, replaced, reading);
-  const owners = ownersOf(programs, wishes);
+  const isMirrored = ownServers.length > 0;
+  const owners: Owners = isMirrored ? { demoted: [] } : ownersOf(programs, wishes);
   const { owner, keepsOwners } = owners;
   const texts = new Map<string, string>();
   const made = programs.flatMap((each) =>
@@ -122,7 +126,8 @@ export const makeStack = (asked: StackOptions, given: Disk): Stack => {
     ...(front && { site: front.site }),
     ...(wishes.overlap && { overlap: true }),
     ...(wishes.trial === 'live' && { isTriedLive: true }),
-    ...(keepsOwners && { keepsOwners: true }),
+    ...((keepsOwners || isMirrored) && { keepsOwners: true }),
+    ...(isMirrored && { volumeNumber: volumeNumber(name) }),
     servers,
   };
   return {
@@ -141,6 +146,7 @@ export const makeStack = (asked: StackOptions, given: Disk): Stack => {
     images: [...new Map(containers.map(({ pin, reference }) => [pin, { pin, reference }])).values()],
     ports: ports.filter(({ ip }) => ip === '').map(portText),
     claims,
+    isMirrored,
     awaitsServers: programs.some((each) => awaitsOthersThan(programs, each)),
     lines: [
       ...ofServers.lines,
@@ -148,7 +154,9 @@ export const makeStack = (asked: StackOptions, given: Disk): Stack => {
       ...lines,
       ...Object.entries(wishes.volumes).map(([key, answer]) =>
         answer === 'sync'
-          ? `${key}: replicated between the nodes${keepsOwners ? ' with the owners of its files' : ''}, as ${volumesFolder(name)}/${folderOf(key, wishes)}${exceptText(key, wishes)}`
+          ? isMirrored
+            ? `${key}: on the mirrored volume, as ${volumesFolder(name)}/${folderOf(key, wishes)}`
+            : `${key}: replicated between the nodes${keepsOwners ? ' with the owners of its files' : ''}, as ${volumesFolder(name)}/${folderOf(key, wishes)}${exceptText(key, wishes)}`
           : `${key}: ${answer === 'no' ? 'not replicated' : 'copied by each apply'}`,
       ),
     ],

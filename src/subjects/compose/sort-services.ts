@@ -83,12 +83,26 @@ const withNetworkNames = (services: readonly ServiceRead[], { top, lookUp }: Com
 export const isReplaced = ({ name, role }: ServiceRead, { keep }: ComposeConfig): boolean =>
   role !== undefined && !('why' in role) && !keep.includes(name);
 
+/** It stays a container, and its data are on the stack's mirrored volume. */
+export const isOwnServer = ({ name, role }: ServiceRead, { keep }: ComposeConfig): boolean =>
+  role?.kind === 'other database' && !keep.includes(name);
+
 export const titles = { postgresql: 'PostgreSQL', mariadb: 'MariaDB', valkey: 'Valkey' } as const;
 
 export interface Offered {
   readonly engines: readonly Account['engine'][];
   readonly hasValkey: boolean;
+  /** What the cluster lacks for a mirrored volume, and the remedy. */
+  readonly noMirror?: { readonly why: string; readonly remedy: string } | undefined;
 }
+
+const notAdopted = {
+  why: 'into which relais adopt can’t move the data of Docker',
+  remedy: 'Remove replaces:, and copy the data by hand: docs/volumes.md#begin-with-existing-data',
+};
+
+const dataKeyOf = ({ name, volumes }: ServiceRead): string =>
+  volumes.find(({ isReadOnly }) => !isReadOnly)?.key ?? `${name}:/FOLDER`;
 
 /** Refuses what would lose data. */
 export const checkServices = (services: readonly ServiceRead[], offered: Offered, reading: Reading): void => {
@@ -113,10 +127,22 @@ export const checkServices = (services: readonly ServiceRead[], offered: Offered
       const isNeeded =
         !/search index/.test(role.why) &&
         services.some((each) => Object.hasOwn(fieldsOf(each.fields.depends_on), name));
-      const remedies = isNeeded
-        ? ['If visitors store anything in it, run this program on one machine, with backups.', asCache]
-        : [asCache, leaveOut(name)];
-      refuse('not-twice', `The service ${name} ${role.why}.`, remedies.join('\n'), place);
+      const others = isNeeded ? [asCache] : [asCache, leaveOut(name)];
+      const noMirror = wishes.front?.replaces === undefined ? offered.noMirror : notAdopted;
+      if (noMirror !== undefined)
+        refuse(
+          'not-twice',
+          `The service ${name} ${role.why}. Its data need a mirrored volume, ${noMirror.why}.`,
+          [noMirror.remedy, ...others].join('\n'),
+          place,
+        );
+      else if (volumes.every(({ key, isReadOnly }) => isReadOnly || /^(no|copy)$/.test(wishes.volumes[key] ?? '')))
+        refuse(
+          'server-not-kept',
+          `The service ${name} ${role.why}, and no volume with sync has its data.`,
+          [`Name the folder with its data. Write under volumes: ${dataKeyOf(service)}: sync`, ...others].join('\n'),
+          place,
+        );
     } else if (role !== undefined) {
       const [field, isThere] =
         role.kind === 'valkey'

@@ -24,6 +24,8 @@ export interface Stack {
   readonly owner?: number | undefined;
   /** The services for which the files in these have several owners; absent if they have one. */
   readonly keepsOwners?: readonly string[] | undefined;
+  /** Its `sync` volumes are on a mirrored volume. Then it has no `owner`. */
+  readonly isMirrored?: boolean;
   /** As under `ports:`. */
   readonly ports: readonly string[];
   /** The URL of the health check. */

@@ -44,8 +44,8 @@ d ${marksFolder} 0755 root root -
 f! ${marksFolder}/files 0644 root root - boot
 `;
 
-const needsRules = ({ server, sync = [], valkey }: ServiceConfig): boolean =>
-  (server?.sites ?? []).length === 0 && (sync.length > 0 || valkey !== undefined);
+const needsRules = ({ server, sync = [], mirrored, valkey }: ServiceConfig): boolean =>
+  (server?.sites ?? []).length === 0 && (sync.length > 0 || mirrored !== undefined || valkey !== undefined);
 
 const settingsOf = (config: ClusterConfig, node: string): string => {
   const { nodes, services } = config;

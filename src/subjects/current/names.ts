@@ -21,7 +21,8 @@ export const storePort = ({ cluster }: Named): number =>
 export const placeOf = (config: ClusterConfig): Place | undefined => {
   if (config.nodes.length < 2) return undefined;
   const service = config.services.find(
-    ({ sync = [], jobs = [], valkey }) => sync.length + jobs.length > 0 || valkey !== undefined,
+    ({ sync = [], mirrored = [], jobs = [], valkey }) =>
+      sync.length + mirrored.length + jobs.length > 0 || valkey !== undefined,
   );
   return service?.place ?? phpPlace(config) ?? stackValkeysOf(config)[0]?.place;
 };

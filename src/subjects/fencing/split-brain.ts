@@ -28,9 +28,10 @@ export const splitBrain = (config: ClusterConfig, wanted: Configuration): readon
 
 /** `sync` includes writable sites, and the volumes of stacks. */
 const dataOf = (config: ClusterConfig): readonly (readonly [string, Place | undefined])[] => [
-  ...config.services.flatMap(({ databases, sync = [], syncEntries, valkey, jobs, place }) => [
+  ...config.services.flatMap(({ databases, sync = [], syncEntries, mirrored, valkey, jobs, place }) => [
     ['the database', databases?.[0]?.place] as const,
     ['files', sync.length === 0 ? undefined : (syncEntries?.[0]?.place ?? place)] as const,
+    ['files', mirrored?.[0]?.place] as const,
     ['Valkey', valkey] as const,
     ['what jobs write', jobs?.[0]?.place] as const,
   ]),

@@ -47,8 +47,11 @@ type Stored = Pick<ClusterConfig, 'services' | 'arbiter'>;
 /** Returns the first line with data that only the nodes have. Sites and settings are in the admin's folder. */
 const placeOfData = ({ services }: Stored): Place | undefined =>
   services.flatMap(
-    ({ databases, sync = [], syncEntries, valkey, place }) =>
-      databases?.[0]?.place ?? (sync.length > 0 ? (syncEntries?.[0]?.place ?? place) : valkey) ?? [],
+    ({ databases, sync = [], syncEntries, mirrored, valkey, place }) =>
+      databases?.[0]?.place ??
+      mirrored?.[0]?.place ??
+      (sync.length > 0 ? (syncEntries?.[0]?.place ?? place) : valkey) ??
+      [],
   )[0];
 
 /** The store gets the nightly backups of a database. */

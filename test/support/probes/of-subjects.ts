@@ -54,6 +54,7 @@ export const probesOf: Readonly<Record<SubjectName, Probes | 'no data'>> = {
   tls: [certificate],
   setAside: 'no data',
   current: 'no data',
+  volume: [stackProbes.uploads],
   freshness: 'no data',
   jobs: [jobs],
   workers: [worker],

@@ -245,7 +245,7 @@ class Container:
     # ---- Its volumes ----
     def path_of(self, mount: Mount) -> str:
         return {
-            "copied": f"/srv/volumes/{self.stack.service}/",
+            "copied": f"{self.stack.volumes}/",
             "cache": f"/var/cache/relais-stacks/{self.stack.service}/",
             "file": f"{self.stack.work}/files{self.stack.slot}/",
             "node": "",

@@ -18,6 +18,7 @@ from relais.clients import podman
 from relais.compose.container import Container
 from relais.compose.move.before_move import Request
 from relais.compose.network import ports as further
+from relais.compose.network.commit import queue_packets
 from relais.compose.network.forwarding import allow_forwarding, allow_ports
 from relais.compose.network.hold import put_hold
 from relais.compose.network.proxies import Proxies, await_removal
@@ -27,11 +28,12 @@ from relais.compose.new_volumes import make_folders
 from relais.compose.owners import await_owners
 from relais.compose.places import ADOPTIONS, DEFINITIONS, is_cluster_node
 from relais.compose.servers.databases import await_valkey, prepare_database
+from relais.compose.volumes import VOLUMES
 from relais.contracts.stack_definition import StackDefinition
 from relais.system.files import read_json, write_file
 from relais.system.output import log
-from relais.system.paths import STACKS, held_port
-from relais.system.process import run, succeeds
+from relais.system.paths import PROGRAMS, STACKS, held_port
+from relais.system.process import attempt, run, succeeds
 
 if TYPE_CHECKING:
     from relais.compose.versions.overlap import Overlap
@@ -53,6 +55,8 @@ class Stack:
         self.facts: StackDefinition = read_json(f"{DEFINITIONS}/{service}{'.next' if is_trial else ''}.json", {})
         self.containers = {each["name"]: Container(self, each) for each in self.facts.get("containers", [])}
         self.ending, self.may_start = threading.Event(), threading.Event()
+        # A trial may get a snapshot instead.
+        self.volumes = f"{VOLUMES}/{service}"
         self.bridge, self.subnet, self.proxies = "", "", Proxies(service)
         # Visitors wait while the stack does not serve, and during each repair.
         self.pause_lock, self.is_held, self.repairs = threading.Lock(), False, 0
@@ -101,6 +105,8 @@ class Stack:
             self.set_up()
         os.makedirs(self.folder, mode=0o700, exist_ok=True)
         self.note_failures()
+        if not self.await_volume():
+            return
         self.await_owners(20)
         # Where files keep their owners, a new volume is for a container that writes it.
         readers = [each for each in names if "writes" not in self.containers[each].facts]
@@ -117,6 +123,26 @@ class Stack:
                 await_removal(mark, self.ending)
             prepare_database(self)
         self.may_start.set()
+
+    def is_mirrored(self) -> bool:
+        return "volumeNumber" in self.facts and is_cluster_node()
+
+    def await_volume(self) -> bool:
+        """Returns False if the stack ends before. A hand-over has mounted it, but an apply has not."""
+        why = ""
+        while self.is_mirrored() and self.volumes == f"{VOLUMES}/{self.service}":
+            done = attempt(f"{PROGRAMS}/volume", "take", self.service)
+            if done.code == 0:
+                break
+            if why != (why := done.error):
+                log(f"waits for its volume: {why}")
+            if self.ending.wait(1):
+                return False
+        return True
+
+    def queue_packets(self) -> None:
+        if self.is_mirrored() and not self.is_trial and self.bridge:
+            queue_packets(self.service, self.bridge, self.facts["volumeNumber"])
 
     def launch(self, names: Collection[str]) -> None:
         for name in names:
@@ -151,7 +177,7 @@ class Stack:
         self.await_owners(3)
 
     def await_owners(self, limit_s: float) -> None:
-        is_needed = "keepsOwners" in self.facts and not self.is_trial and is_cluster_node()
+        is_needed = "keepsOwners" in self.facts and not self.is_trial and is_cluster_node() and not self.is_mirrored()
         if is_needed and (why := await_owners(self.service, limit_s)):
             log(f"the last files may not have their owners on all nodes: {why}")
 
@@ -197,6 +223,7 @@ class Stack:
         for at, each in enumerate(self.containers.values()):
             each.ip = str(subnet[(110 if self.slot else 10) + at])
         self.bridge, self.subnet = found["network_interface"], str(subnet)
+        self.queue_packets()
         allow_forwarding(self.bridge)
         if further.ports_of(self):
             allow_ports(self.bridge)

@@ -12,6 +12,7 @@ from contextlib import nullcontext
 from typing import TYPE_CHECKING
 
 from relais.compose.move.before_move import Request
+from relais.compose.network.commit import end_queue
 from relais.compose.places import DEFINITIONS, is_cluster_node
 from relais.compose.stack import Stack, is_stopped
 from relais.system.files import remove
@@ -115,6 +116,7 @@ def down(service: str) -> None:
     stack = Stack(service)
     stack.hold(is_held=True)
     stack.remove()
+    end_queue(service)
     remove_marks(service)
 
 

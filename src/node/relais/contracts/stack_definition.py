@@ -78,6 +78,7 @@ class StackDefinition(TypedDict):
     isTriedLive: NotRequired[Literal[True]]
     owner: NotRequired[int]
     keepsOwners: NotRequired[Literal[True]]
+    volumeNumber: NotRequired[int]
     page: NotRequired[str]
     account: NotRequired[Account]
     database: NotRequired[DatabaseSetUp]

@@ -3,7 +3,7 @@
 from typing import Literal
 
 from relais.ingress.machine import HEALTH_PORTS, MARK, TABLE, TUNNEL, Family, Settings
-from relais.ingress.tunnel import MTU
+from relais.system.wireguard import MTU
 
 # `waiting`: a server that ran before the cluster still serves by itself. `starting`: its last connections end.
 Stage = Literal["waiting", "starting", "on"]

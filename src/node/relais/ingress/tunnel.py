@@ -1,40 +1,29 @@
 """The WireGuard interface between the two nodes."""
 
-import base64
-import hmac
-import os
-import shutil
-import time
-
 from relais.ingress.machine import TUNNEL, Settings, call, ensure, try_call
 from relais.system.files import read_text
-from relais.system.process import Failed
+from relais.system.wireguard import MTU, configuration, make_interface, read_node_key
 
-NODE_KEY = "/etc/relais/node-key/node.key"
-# Leaves room for WireGuard over IPv6 on a line with 1,460 bytes.
-MTU = 1380
 # Only where the kernel has no WireGuard, as in some containers.
 UNIT = "relais-tunnel.service"
+# The keys of both ends are derived with it.
+PURPOSE = "tunnel"
 # Marks the public address of a node behind NAT, which Corosync and the databases listen on.
 LABEL = "lo:relais"
-# Two handshakes that cross both fail. WireGuard repeats one after 5 s and a random time, but a keepalive of
-# 5 s comes first, and has no random part: ends that began at the same moment would never connect.
-KEEPALIVE_S_BY_NODE = {1: 7, 2: 11}
 
 
 def keep(settings: Settings, addresses: dict[str, list[str]]) -> None:
     if settings.private is not None and settings.own not in addresses["lo"]:
         call("ip", "address", "add", f"{settings.own}/32", "dev", "lo", "label", LABEL)
     if TUNNEL not in addresses:
-        make_interface()
-    secret = read_text(NODE_KEY)
-    if not secret:
-        raise Failed(f"{NODE_KEY} is missing")
+        make_interface(TUNNEL, UNIT)
+    secret = read_node_key()
+    ends = settings.number, settings.other, settings.port
     ensure(
         "tunnel",
         f"{secret} {settings.number} {settings.other} {settings.port}",
         lambda: try_call("wg", "show", TUNNEL, "allowed-ips"),
-        lambda: call("wg", "setconf", TUNNEL, "/dev/stdin", stdin=configuration(settings, secret)),
+        lambda: call("wg", "setconf", TUNNEL, "/dev/stdin", stdin=configuration(secret, PURPOSE, *ends)),
     )
     for family in settings.families:
         if family.own_end not in addresses.get(TUNNEL, []):
@@ -49,40 +38,6 @@ def keep(settings: Settings, addresses: dict[str, list[str]]) -> None:
     is_up = int(read_text(f"/sys/class/net/{TUNNEL}/flags") or "0", 16) & 1
     if not is_up or read_text(f"/sys/class/net/{TUNNEL}/mtu") != f"{MTU}\n":
         call("ip", "link", "set", TUNNEL, "mtu", str(MTU), "up")
-
-
-def make_interface() -> None:
-    try_call("ip", "link", "add", TUNNEL, "type", "wireguard")
-    if os.path.exists(f"/sys/class/net/{TUNNEL}"):
-        return
-    # Debian 12 has it under the second name.
-    program = shutil.which("wireguard-go") or "wireguard"
-    try_call("systemctl", "stop", UNIT)
-    properties = ["--property=Before=pacemaker.service", "--property=Nice=-10", "--service-type=exec"]
-    call("systemd-run", "--quiet", "--collect", f"--unit={UNIT}", *properties, program, "--foreground", TUNNEL)
-    for _ in range(200):
-        if os.path.exists(f"/run/wireguard/{TUNNEL}.sock") and os.path.exists(f"/sys/class/net/{TUNNEL}"):
-            return
-        time.sleep(0.05)
-    raise Failed(f"the kernel has no WireGuard, and wireguard-go does not start: journalctl -u {UNIT}")
-
-
-def configuration(settings: Settings, secret: str) -> str:
-    """Both nodes have the nodes' key, so each can derive the keys of both ends."""
-
-    def key_of(number: int) -> str:
-        return base64.b64encode(hmac.digest(secret.encode(), f"tunnel {number}".encode(), "sha256")).decode()
-
-    other = f"[{settings.other}]" if ":" in settings.other else settings.other
-    return f"""[Interface]
-PrivateKey = {key_of(settings.number)}
-ListenPort = {settings.port}
-[Peer]
-PublicKey = {call("wg", "pubkey", stdin=key_of(3 - settings.number)).strip()}
-Endpoint = {other}:{settings.port}
-AllowedIPs = 0.0.0.0/0, ::/0
-PersistentKeepalive = {KEEPALIVE_S_BY_NODE[settings.number]}
-"""
 
 
 def take_down() -> None:

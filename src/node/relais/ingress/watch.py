@@ -17,6 +17,7 @@ from relais.system.files import remove, write_file
 from relais.system.output import report
 from relais.system.package import Inputs
 from relais.system.paths import INGRESS
+from relais.system.wireguard import NODE_KEY
 
 # Why the last turn failed, for `relais status`.
 ERROR = f"{INGRESS}/error"
@@ -96,7 +97,7 @@ def drain(events: socket.socket) -> None:
 
 def watch(settings: Settings) -> None:
     """Returns when an apply has changed its files. systemd then starts the new program."""
-    inputs = Inputs(SETTINGS, tunnel.NODE_KEY, names.FOLDER, *glob.glob(f"{names.FOLDER}/*"))
+    inputs = Inputs(SETTINGS, NODE_KEY, names.FOLDER, *glob.glob(f"{names.FOLDER}/*"))
     sockets = [open_route_events(), nftables.open_events()]
     if settings.name is not None:
         threading.Thread(target=names.stand_in, args=(settings.families[0].address, settings.name), daemon=True).start()

@@ -65,6 +65,8 @@ CURRENT = "/run/relais-current"
 FILES = "/run/relais-files"
 SESSIONS = "/run/relais-sessions"
 VALKEY = "/run/relais-valkey"
+# A folder for each mirrored volume.
+VOLUMES = "/run/relais-volumes"
 STACK_VALKEYS = "/run/relais-valkeys"
 DATABASE = "/run/relais-database"
 # The conversion to InnoDB: `.converts` has the ID of its process, and `.left` the tables that it had to leave.

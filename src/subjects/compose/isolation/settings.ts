@@ -37,7 +37,8 @@ export const settingsOf = (config: ClusterConfig, content: Pick<ControllerConten
     // Root mounts a folder inside for a container, whatever the mode of this one is.
     const mounted = new RegExp(`(?<="from": ")${top}(?=/?")`);
     const used = new RegExp(`${volumesFolder(name)}(?![\\w-])|/srv/volumes(?!/?[\\w-])`);
-    return stack?.owner !== undefined && !isNamed(ofNode, used, effect) && !isNamed(ofStacks, mounted, effect);
+    const hasVolumes = stack?.owner !== undefined || stack?.isMirrored === true;
+    return hasVolumes && !isNamed(ofNode, used, effect) && !isNamed(ofStacks, mounted, effect);
   });
   const valkeys = isolated.flatMap(({ name, stack }) => {
     const host = stack?.valkey?.host;

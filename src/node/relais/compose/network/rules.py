@@ -53,6 +53,8 @@ class RuleKeeper:
 
     def restore(self) -> None:
         stack, names = self.stack, self.connected()
+        # First, because no answer may leave without it.
+        stack.queue_packets()
         tables = {chain["table"] for chain in nftables.list_objects("chain", "chains")}
         if f"relais_stack_{stack.service}" not in tables:
             stack.restore_hold()

@@ -7,13 +7,14 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 
 from relais.clients import podman
+from relais.clients.volume import volume_snapshot
 from relais.compose.servers.databases import prepare_database
 from relais.compose.stack import Stack, has_containers, is_stopped
 from relais.compose.versions.checks import check_database, check_next, check_renamed, keep_password
 from relais.compose.versions.copies import OPT_OUT, cut_off, read_second_server, reconnect, with_copies
 from relais.compose.versions.migrate import run_migration
 from relais.compose.versions.new_version import make_backup, prepare_trial, try_page
-from relais.system.paths import PROGRAMS
+from relais.system.paths import PROGRAMS, STACKS
 from relais.system.process import Failed, succeeds
 
 # Visitors would get errors while it migrates the real database at its start. So it does that while the old one serves.
@@ -52,7 +53,7 @@ def try_next(service: str, *in_file: str) -> None:
         if not is_live:
             is_live = try_on_copies(next_to(old), backup, second_server) > LONG_START_S and bool(engine)
         if is_live:
-            with removing(stack):
+            with snapshot_for(stack), removing(stack):
                 try_page(stack)
     except Failed as why:
         kept = f" If the new one has changed tables, the backup {backup} has them as they were."
@@ -78,7 +79,7 @@ def try_on_copies(stack: Stack, backup: str, second_server: list[str]) -> float:
 
 def rehearse(stack: Stack) -> float:
     """Returns the seconds that its start took."""
-    with removing(stack):
+    with snapshot_for(stack), removing(stack):
         stack.set_up()
         is_cut_off, began = "isTriedLive" not in stack.facts, time.monotonic()
         if is_cut_off:
@@ -90,6 +91,17 @@ def rehearse(stack: Stack) -> float:
                 raise Failed(f"{why}\nIf it needs another machine at its start, {OPT_OUT}") from why
             raise
         return time.monotonic() - began
+
+
+@contextmanager
+def snapshot_for(stack: Stack) -> Iterator[None]:
+    """A server would not start on files that the old version changes meanwhile."""
+    if not stack.is_mirrored():
+        yield
+        return
+    stack.volumes = f"{STACKS}/.snapshot-{stack.service}"
+    with volume_snapshot(stack.service, stack.volumes):
+        yield
 
 
 @contextmanager

@@ -1,0 +1,53 @@
+"""The commands of /usr/local/lib/relais/volume.
+
+  volume watch NAME             runs all the time, on both nodes
+  volume take NAME              mounts it here, if this node's copy is complete
+  volume release NAME           unmounts it, so that the other node can take it
+  volume snapshot NAME FOLDER   shows this node's copy in that folder, prints a line, and ends with its input
+  volume alone NAME             for DRBD: takes the other node out of the record
+  volume recover NAME           for `relais recover`: this node's copy counts, unless a member has a complete one
+"""
+
+import signal
+import sys
+
+from relais.system.output import log, report
+from relais.volume import alone, mount
+from relais.volume.places import Volume
+
+# drbd.conf(5), fence-peer: the other copy is outdated.
+PEER_IS_OUTDATED = 4
+
+
+def main() -> None:
+    try:
+        match sys.argv[1:]:
+            case ["watch", name]:
+                from relais.volume.watch import Watcher
+
+                Watcher(Volume(name)).run()
+            case ["take", name]:
+                mount.take(Volume(name))
+            case ["release", name]:
+                mount.release(Volume(name))
+            case ["snapshot", name, folder]:
+                show_snapshot(Volume(name), folder)
+            case ["alone", name]:
+                alone.go_alone(Volume(name))
+                sys.exit(PEER_IS_OUTDATED)
+            case ["recover", name]:
+                alone.recover(Volume(name))
+            case _:
+                sys.exit(__doc__)
+    except OSError as error:
+        log(str(error))
+        sys.exit(1)
+
+
+def show_snapshot(volume: Volume, folder: str) -> None:
+    """Fails at its end if the snapshot was not valid until then."""
+    for each in (signal.SIGTERM, signal.SIGHUP):
+        signal.signal(each, lambda number, _: sys.exit(128 + number))
+    with mount.mounted_snapshot(volume, folder):
+        report(folder)
+        sys.stdin.read()

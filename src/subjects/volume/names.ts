@@ -1,0 +1,8 @@
+/** The names that a mirrored volume has on the nodes. */
+
+export const volumeProgram = '/usr/local/lib/relais/volume';
+
+export const volumeUnit = (name: string): string => `relais-volume@${name}.service`;
+
+/** Has a folder for each volume, with its image. */
+export const volumesHome = '/var/lib/relais-volumes';
