@@ -18,7 +18,7 @@ export const volumesFolder = (service: string): string => `/srv/volumes/${servic
 
 /** For a mirrored volume: DRBD's port and minor number, and the number of its queue. No other line of the file changes it. */
 export const volumeNumber = (name: string): number =>
-  12_000 + (createHash('sha256').update(name).digest().readUInt16BE() % 4000);
+  22_200 + (createHash('sha256').update(name).digest().readUInt16BE() % 1800);
 
 /** The name of a volume's folder on the nodes. */
 export const folderOf = (key: string, { volumeOptions = {} }: Named = {}): string =>

@@ -1,0 +1,50 @@
+"""Generated from src/contracts/volume.ts, which explains each field."""
+
+from typing import TypedDict
+
+
+class SettingsTunnel(TypedDict):
+    end: int
+    ends: list[str]
+    other: str
+    port: int
+
+
+class SettingsArbiter(TypedDict):
+    address: str
+    port: int
+
+
+class Settings(TypedDict):
+    node: str
+    peer: str
+    folder: str
+    address: str
+    number: int
+    tunnel: SettingsTunnel
+    keys: str
+    arbiter: SettingsArbiter
+    lossMs: int
+
+
+class RecordJson(TypedDict):
+    number: float
+    complete: list[str]
+    size: float
+    isInUse: bool
+    recovered: float
+
+
+class State(TypedDict):
+    record: RecordJson
+    isComplete: bool
+    role: str
+    connection: str
+    disk: str
+    peerDisk: str
+    size: float
+    free: float | None
+    outOfSync: float
+    isHolding: bool
+    arbiterError: str
+    error: str
