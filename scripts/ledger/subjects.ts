@@ -66,6 +66,7 @@ const sources: Readonly<Record<string, readonly string[]>> = {
   'real/wordpress-taken-over': ['subjects/database/mariadb', 'subjects/uploads'],
   'stories/a.': [...ofData, ...ofMoves, ...ofRestore, 'subjects/door', 'subjects/visitors', 'subjects/websites'],
   'stories/apparmor.': ['extras/lab/vm', 'subjects/compose/node'],
+  'stories/volume.': [...ofMoves, ...ofRestore, 'subjects/volume', 'node/relais/volume', 'subjects/compose'],
   'stories/b.': [...ofData, ...ofMoves, ...ofRestore, 'subjects/compose', 'subjects/visitors', 'subjects/websites'],
   'stories/c.': [...ofRestore, 'extras/single-server', 'extras/twin', 'extras/level', 'extras/release'],
   'stories/cloud.': ['extras/lab/vm', 'hosts', 'subjects/door'],

@@ -6,6 +6,7 @@ import { clusterPackages } from '../../src/extras/lab/lab.ts';
 import { qdevicePackage, qnetdPackage } from '../../src/subjects/arbiter/arbiter-names.ts';
 import * as mariadb from '../../src/subjects/database/mariadb/elements.ts';
 import * as postgresql from '../../src/subjects/database/postgresql/elements.ts';
+import { volumePackages } from '../../src/subjects/volume/names.ts';
 import { isAll } from '../real/extent.ts';
 
 const withPhpAndFiles = [...clusterPackages, 'php-fpm', 'syncthing', 'sqlite3', 'python3', 'perl'];
@@ -33,6 +34,10 @@ const kinds = {
   'mariadb-and-all': [...withMariadb, ...postgresql.storePackages, ...allOtherData],
   'postgresql-and-all': [...withPostgresql, ...allOtherData],
   'both-databases-and-stacks': withNginx([...withMariadb, ...withPostgresql, ...allOtherData, ...forStacks]),
+  'mirrored-volume': withNginx([
+    ...[...clusterPackages, qdevicePackage, qnetdPackage, ...postgresql.storePackages, ...forBackups, ...forStacks],
+    ...[...volumePackages, 'sqlite3', 'etcd-client'],
+  ]),
   /** All that the stories with a virtual node need: apt takes many minutes on an emulated processor. */
   'mariadb-and-watchdog': [
     ...withMariadb,

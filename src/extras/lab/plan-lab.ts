@@ -4,7 +4,10 @@ import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { ActionEnvironment } from '../../actions/action-context.ts';
 import { aFolder, decodeText } from '../../actions/read-source.ts';
+import { withStacks } from '../../actions/read-stacks.ts';
 import { fileWord } from '../../command/quote.ts';
+import { mirroredFoldersOf } from '../../config/mirrored-folders.ts';
+import { readConfig } from '../../config/read-config.ts';
 import { type Outline, readOutline } from '../../config/read-outline.ts';
 import { type Diagnostic, note } from '../../diagnostic/diagnostic.ts';
 import { rememberSource } from '../../diagnostic/source-texts.ts';
@@ -111,7 +114,18 @@ const planHosts = async (
   const meant = name ?? (await labNameOf(outline.cluster, given));
   const plan = planFromOutline(outline, { name: meant, debian: await debianOf(meant), file: given });
   const bmcs = outline.bmcs && (await bmcsOf(outline, given, context));
-  return { plan: { ...plan, bmcs, engine }, diagnostics };
+  const volumes = hasVolumes(text, given, outline) || undefined;
+  return { plan: { ...plan, bmcs, engine, volumes }, diagnostics };
+};
+
+/** Only the compose files show that. Missing addresses do not matter here, so they get some for documentation (RFC 5737). */
+const hasVolumes = (text: string, file: string, { nodes, services }: Outline): boolean => {
+  const { config, faulty = config } = readConfig(text, file, {
+    nodes: new Map(nodes.map(({ name }, at) => [name, `192.0.2.${at + 1}`])),
+    arbiter: '192.0.2.99',
+    services: new Map(services.map(({ name }, at) => [name, `192.0.2.${at + 100}/24`])),
+  });
+  return faulty !== undefined && mirroredFoldersOf(withStacks(faulty, path.dirname(file))).length > 0;
 };
 
 /** Finds an existing lab of this file, even under another name. */

@@ -184,7 +184,7 @@ it('names the files of COMPOSE_FILE that it leaves out, and reads all for an emp
 
 it('knows a search index by its folder', () => {
   const services = `${app()}  find: { image: own, volumes: [index:/var/solr] }`;
-  expect(stackOf(services, 'volumes: { index: sync }').found).toContain('error not-twice');
+  expect(stackOf(services, 'volumes: { index: sync }').definition).toHaveProperty('volumeNumber');
   expect(stackOf(services, 'keep: [find], volumes: { index: no }').found).toEqual([]);
 });
 

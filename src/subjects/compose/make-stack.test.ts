@@ -109,8 +109,10 @@ it.each<[string, string, Partial<ComposeConfig>?, Partial<StackOptions>?]>([
   ['needs-database', `${app()}  r: { image: redis }`, {}, { hasValkey: false }],
   ['second-database', `${app()}${db()}${db().replace('db', 'other')}`],
   ['redis-password', `${app()}  r: { image: redis, command: --requirepass x }`],
-  ['not-twice', `${app()}  m: { image: mongo:7 }`],
-  ['not-twice', `${app()}  m: { image: timescale/timescaledb }`],
+  ['not-twice', `${app()}  m: { image: mongo:7 }`, {}, { noMirror: { why: 'which', remedy: 'Add' } }],
+  ['server-not-kept', `${app()}  m: { image: mongo:7 }`],
+  ['server-not-kept', `${app()}  m: { image: mongo:7, volumes: [d:/data/db] }`, { volumes: { d: 'no' } }],
+  ['server-not-kept', `${app()}  m: { image: timescale/timescaledb }`],
   [
     'database-copied',
     `${app()}  r: { image: redis, volumes: [data:/data], user: "70" }`,
@@ -160,7 +162,7 @@ it.each<[string, string, Partial<ComposeConfig>?, Partial<StackOptions>?]>([
     `${app()}  d: { image: own, environment: [MYSQL_PASSWORD=x, MYSQL_USER=a, MYSQL_DATABASE=a], volumes: [d:/var/lib/mysql] }`,
     { accept: ['first-start:d'] },
   ],
-  ['not-twice', `${app()}  d: { image: all-in-one, volumes: [d:/var/lib/postgresql/data] }`],
+  ['volume-without-answer', `${app()}  d: { image: all-in-one, volumes: [d:/var/lib/postgresql/data] }`],
   [
     'fixed-address',
     `${app('environment: [API=http://10.5.0.6:80]')}  b: { image: b, networks: { default: { ipv4_address: 10.5.0.6 } } }`,

@@ -155,6 +155,6 @@ it('proposes to keep the owners of files for Gitea, whose keys for ssh belong to
 it('does not propose to leave out the database or the worker of a program', () => {
   const worker = '  worker: { image: shop, volumes: [/run/docker.sock:/run/docker.sock] }\n';
   const errors = errorsOf(stackOf(`${app('depends_on: [documents]')}${worker}  documents: { image: mongo }`));
-  expect(errors.map(({ code }) => code)).toEqual(['compose/not-twice', 'compose/docker-socket']);
+  expect(errors.map(({ code }) => code)).toEqual(['compose/server-not-kept', 'compose/docker-socket']);
   expect(errors.map(({ remedy }) => remedy).join()).not.toMatch(/without:/);
 });

@@ -6,3 +6,8 @@ export const volumeUnit = (name: string): string => `relais-volume@${name}.servi
 
 /** Has a folder for each volume, with its image. */
 export const volumesHome = '/var/lib/relais-volumes';
+
+export const volumePackages = [
+  ...['dmsetup', 'drbd-utils', 'e2fsprogs', 'kmod', 'psmisc', 'python3'],
+  ...['wireguard-go', 'wireguard-tools'],
+];

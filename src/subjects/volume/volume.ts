@@ -16,7 +16,7 @@ import { programFiles } from '../programs.ts';
 import type { Kept, Subject } from '../subject.ts';
 import { beforeMove } from './before-move.ts';
 import { volumesFit } from './checks.ts';
-import { volumeProgram, volumesHome, volumeUnit } from './names.ts';
+import { volumePackages, volumeProgram, volumesHome, volumeUnit } from './names.ts';
 import { status } from './status.ts';
 
 const overruledCopies: Kept = {
@@ -37,7 +37,7 @@ const hiddenFiles: Kept = {
 export const volume: Subject = {
   name: 'volume',
   title: '[mirrored volumes](volumes.md)',
-  packages: (config) => (mirroredFoldersOf(config).length === 0 ? [] : packages),
+  packages: (config) => (mirroredFoldersOf(config).length === 0 ? [] : volumePackages),
   elements: (config, node) => elementsOf(config, node),
   openings: (config, node) => openingsOf(config, node),
   // A bonus, so that the other sites of the address go on where no node has the volume.
@@ -60,11 +60,6 @@ export const volume: Subject = {
   standalone: 'ends',
   status,
 };
-
-const packages = [
-  ...['dmsetup', 'drbd-utils', 'e2fsprogs', 'kmod', 'psmisc', 'python3'],
-  ...['wireguard-go', 'wireguard-tools'],
-];
 
 const tunnelPort = 21_994;
 

@@ -2,6 +2,7 @@
 
 import type { SubjectName } from '../../../src/subjects/subject-list.ts';
 import { logins } from './logins.ts';
+import { mirroredProbes } from './mirrored.ts';
 import type { Probe } from './probe.ts';
 import { stackProbes, uploadsAtPort } from './stack.ts';
 import { rowsIn, sqlite } from './tables.ts';
@@ -54,7 +55,7 @@ export const probesOf: Readonly<Record<SubjectName, Probes | 'no data'>> = {
   tls: [certificate],
   setAside: 'no data',
   current: 'no data',
-  volume: [stackProbes.uploads],
+  volume: [mirroredProbes.uploads, mirroredProbes.sqlite, mirroredProbes.etcd],
   freshness: 'no data',
   jobs: [jobs],
   workers: [worker],

@@ -37,8 +37,8 @@ for folder, _, names in os.walk(sys.argv[1]):
         except FileNotFoundError:
             pass`;
 
-/** @param seen the folder as the page sees it @param onNodes where it is on the nodes */
-export const uploadsIn = (seen: string, onNodes: string): Probe => ({
+/** @param seen the folder as the page sees it @param onNodes where it is on the nodes @param around returns a script that runs the given one */
+export const uploadsIn = (seen: string, onNodes: string, around = (script: string) => script): Probe => ({
   ...{ name: 'uploads', mayLoseMs: copiedWithinMs, packages: [], make },
   // `relais status` rightly warns of 100 files that are deleted within ten minutes.
   deletesOneIn: 30,
@@ -53,7 +53,7 @@ if ($do == 'delete') unlink($file);
 elseif ($do != 'prepare' && !move_uploaded_file($_FILES['file']['tmp_name'], $file)) throw new Exception('no upload');`),
   },
   read: async (lab, node) =>
-    (await linesOn(lab, node, 'python3 -c "$1" "$2"', list, onNodes)).map((line) => {
+    (await linesOn(lab, node, around('python3 -c "$1" "$2"'), list, onNodes)).map((line) => {
       const [content = '', bytes, ...name] = line.split(' ');
       return { key: name.join(' ').replace(/\.jpg$/, ''), content, bytes: Number(bytes) };
     }),

@@ -1,0 +1,152 @@
+/** What only a mirrored volume goes through. */
+import { execFileSync } from 'node:child_process';
+import { expect } from 'vitest';
+import { runOn } from '../../../src/extras/lab/log-in.ts';
+import { lookUntil } from '../look-until.ts';
+import { limitMs, type Scene } from '../scene.ts';
+import { makeImages, mongodbFolder } from '../sites/site-on-volume.ts';
+import type { StoryEvent } from '../story.ts';
+import { untilTakenOver } from './faults.ts';
+import { apply, writeVersion } from './planned.ts';
+import { quickenStore } from './quick-store.ts';
+
+const [folder, image] = ['/srv/volumes/app', '/var/lib/relais-volumes/app/data.img'];
+
+const addMongodb = async ({ lab, admin }: Scene, node: string, from: string): Promise<void> => {
+  const stdin = execFileSync('tar', ['-cC', from, 'bin/mongod', 'lib'], { maxBuffer: 1 << 30 });
+  const unpack = ['sh', '-c', 'mkdir -p /opt/mongodb && tar -xC /opt/mongodb && sync /opt/mongodb'];
+  expect((await runOn(lab, node, unpack, { stdin, timeoutMs: limitMs })).exitCode).toBe(0);
+  await admin.on(node, 'apt-get -qq update && apt-get -qq install --no-install-recommends python3-pymongo >/dev/null');
+};
+
+export const firstApplyOnVolume: StoryEvent = {
+  name: 'apply',
+  happen: async (scene) => {
+    const { on, tryOn, readAll } = scene.admin;
+    writeVersion(scene, '1');
+    await on('web1', makeImages);
+    for (const node of scene.nodes) if (mongodbFolder) await addMongodb(scene, node, mongodbFolder);
+    expect(await readAll(...apply)).toContain('uploads: on the mirrored volume');
+    await quickenStore(scene, `/var/lib/relais-store/clusters/${scene.site.name}`);
+    const { active, spare } = await scene.roles();
+    expect(await on(active, 'findmnt -no OPTIONS "$1"', folder)).toContain('data=journal');
+    expect(await tryOn(spare, 'ls -d "$1"', folder)).toBe('');
+  },
+};
+
+/** The dead node's disk does not count. */
+const expectAllOn = async (scene: Scene, survivor: string): Promise<void> => {
+  const all = scene.nodes;
+  scene.nodes = [survivor];
+  for (const [at, visitors] of scene.visitors.entries())
+    for (const probe of scene.site.services[at] ?? []) expect((await visitors.check(probe, 0)).problems).toEqual([]);
+  scene.nodes = all;
+};
+
+/** Prints the longest time without an acknowledgement since then. */
+const reportGap = ({ visitors, site }: Scene, title: string, sinceMs: number): void => {
+  const writes = visitors.flatMap((each, at) => (site.services[at] ?? []).flatMap((probe) => each.writes(probe)));
+  const times = writes.flatMap(({ acknowledged }) => acknowledged?.atMs ?? []).toSorted((a, b) => a - b);
+  const gapMs = Math.max(...times.map((atMs, at) => (atMs < sinceMs ? 0 : atMs - (times[at - 1] ?? atMs))));
+  process.stdout.write(`  ${title}: no write for ${gapMs} ms; ${times.length} acknowledged so far\n`);
+};
+
+/** RELAIS_RUNS repeats it. */
+export const powerCutsOnVolume: StoryEvent = {
+  name: 'power cut',
+  happen: async (scene) => {
+    for (let run = 1; run <= Number(process.env.RELAIS_RUNS ?? 1); run += 1) {
+      if (run > 1) await lookUntil(async () => expect((await scene.admin.status()).verdict).toBe('green'), limitMs);
+      const [{ active, spare }, sinceMs] = [await scene.roles(), Date.now()];
+      await scene.fail([active], () => scene.inLab('power', 'off', active));
+      await untilTakenOver(scene, active);
+      reportGap(scene, `power cut ${run}`, sinceMs);
+      await expectAllOn(scene, spare);
+      await scene.powerOn(active);
+    }
+  },
+};
+
+/** The spare misses some writes, and then it is the only node. @returns when it lost its power */
+const leaveOlderCopy = async (scene: Scene, active: string, spare: string): Promise<number> => {
+  const sinceMs = Date.now();
+  await scene.unnoticed(() => scene.failNow([spare], () => scene.inLab('power', 'off', spare)));
+  reportGap(scene, 'power cut of the spare', sinceMs);
+  await scene.fail([active], () => scene.inLab('power', 'off', active));
+  await scene.powerOn(spare);
+  const remedy = await scene.admin.remedyFor(`${spare} may lack the newest data of ${folder}, which are on ${active}`);
+  expect(remedy).toContain(`Start ${active}.`);
+  const { exitCode } = await runOn(scene.lab, spare, ['drbdadm', 'primary', 'relais-app'], { timeoutMs: limitMs });
+  expect([exitCode === 0, await scene.admin.tryOn(spare, 'ls -d "$1"', folder)]).toEqual([false, '']);
+  return sinceMs;
+};
+
+export const olderCopyAlone: StoryEvent = {
+  name: 'older copy alone',
+  happen: async (scene) => {
+    const { active, spare } = await scene.roles();
+    await leaveOlderCopy(scene, active, spare);
+    await scene.powerOn(active);
+  },
+};
+
+export const recovered: StoryEvent = {
+  name: 'recover',
+  happen: async (scene) => {
+    const { active, spare } = await scene.roles();
+    const sinceMs = await leaveOlderCopy(scene, active, spare);
+    for (const visitors of scene.visitors) visitors.noteLoss(sinceMs);
+    await scene.admin.relais('recover', '--yes');
+    await untilTakenOver(scene, active);
+    await scene.powerOn(active);
+    const remedy = await scene.admin.remedyFor('from before relais recover');
+    const [kept = ''] = /\S+\.kept-\S+\.img/.exec(remedy) ?? [];
+    expect(await scene.admin.on(active, 'debugfs -R "ls -p uploads" "$1" 2>/dev/null', kept)).toContain('.book.db');
+    await scene.admin.on(active, 'rm "$1"', kept);
+  },
+};
+
+/** DRBD itself would copy only what was written after the spare went off. */
+export const spareFromSnapshot: StoryEvent = {
+  name: 'spare from a snapshot',
+  happen: async (scene) => {
+    const { spare } = await scene.roles();
+    await scene.inLab('snapshot', spare);
+    await scene.expectAllWell();
+    await scene.untilStored(10);
+    await scene.failNow([spare], () => scene.inLab('revert', spare));
+  },
+};
+
+export const growth: StoryEvent = {
+  name: 'growth',
+  isPlanned: true,
+  happen: async (scene) => {
+    const [{ active }, { on, tryOn }] = [await scene.roles(), scene.admin];
+    const sizeOf = async (): Promise<number> =>
+      Number(await on(active, 'df -B1 --output=size "$1" | tail -n 1', folder));
+    const before = await sizeOf();
+    await on(active, 'fallocate -l 1200M "$1/large"', folder);
+    await lookUntil(async () => expect(await sizeOf()).toBeGreaterThan(before + 2 ** 29), limitMs);
+    await on(active, 'rm "$1/large"; sync -f "$1"', folder);
+    await tryOn(active, 'fstrim "$1"', folder);
+    for (const node of scene.nodes) {
+      const [bytes = 0, blocks = 0] = (await on(node, 'stat -c "%s %b" "$1"', image)).split(' ').map(Number);
+      expect([bytes > before + 2 ** 29, blocks * 512 >= bytes], `${node}: grown, and without holes`).toEqual([
+        true,
+        true,
+      ]);
+    }
+  },
+};
+
+export const newTunnelKey: StoryEvent = {
+  name: 'new keys',
+  isPlanned: true,
+  happen: async (scene) => {
+    const keyOf = (): Promise<string> => scene.admin.on('web1', 'wg show relais1 public-key');
+    const before = await keyOf();
+    await scene.unnoticed(() => scene.admin.relais('rotate-key', '--output', 'plain'));
+    expect(await keyOf()).not.toBe(before);
+  },
+};
