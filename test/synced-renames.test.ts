@@ -47,6 +47,7 @@ const exceptions: Readonly<Record<string, string>> = {
   'subjects/jobs/same-jobs.ts': 'a remedy for the admin',
   'subjects/sqlite/databases-versions.pl': 'copy-database has synced the file',
   'subjects/sqlite/first-databases.ts': 'a remedy for the admin',
+  'subjects/volume/checks.ts': 'a remedy for the admin',
   'subjects/uploads/prepare-copy.sh': onlyMoves,
 };
 

@@ -20,8 +20,6 @@ export interface Outline {
   readonly bmcs?: readonly OutlineBmc[];
   /** `fencing: watchdog`. */
   readonly watchdogs?: true;
-  /** The file has mirrored volumes, so its nodes need DRBD. */
-  readonly volumes?: true;
   /** The providers under `providers`, with the addresses that they move. */
   readonly providers?: readonly OutlineProvider[];
   /** Present if the nodes have no common network: the delegated name, and the names of the sites. */

@@ -3,6 +3,7 @@
  * all that it needs is proven by the tests that begin with less: `journey`, the stories A to C, `leave`, `twin`, `fencing`, and every test with RELAIS_TESTS=all.
  */
 import { clusterPackages } from '../../src/extras/lab/lab.ts';
+import { secondKernelPackages } from '../../src/extras/lab/second-kernel/second-kernel.ts';
 import { qdevicePackage, qnetdPackage } from '../../src/subjects/arbiter/arbiter-names.ts';
 import * as mariadb from '../../src/subjects/database/mariadb/elements.ts';
 import * as postgresql from '../../src/subjects/database/postgresql/elements.ts';
@@ -36,7 +37,7 @@ const kinds = {
   'both-databases-and-stacks': withNginx([...withMariadb, ...withPostgresql, ...allOtherData, ...forStacks]),
   'mirrored-volume': withNginx([
     ...[...clusterPackages, qdevicePackage, qnetdPackage, ...postgresql.storePackages, ...forBackups, ...forStacks],
-    ...[...volumePackages, 'sqlite3', 'etcd-client'],
+    ...[...volumePackages, ...secondKernelPackages, 'sqlite3', 'etcd-client'],
   ]),
   /** All that the stories with a virtual node need: apt takes many minutes on an emulated processor. */
   'mariadb-and-watchdog': [

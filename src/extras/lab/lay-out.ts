@@ -122,7 +122,6 @@ export const planFromOutline = (outline: Outline, { name, debian, file }: LabOpt
   debian,
   file,
   watchdogs: outline.watchdogs,
-  volumes: outline.volumes,
   providers: outline.providers?.map(({ kind, addresses }) => ({ kind: checkedProvider(kind), addresses })),
   hosts: [...outline.nodes, ...(outline.arbiter === undefined ? [] : [{ ...outline.arbiter, name: arbiterHost }])].map(
     hostPlanOf,

@@ -8,12 +8,30 @@ from typing import TYPE_CHECKING
 
 from relais.clients import podman
 from relais.compose.images import accounts_in, numbers_of
-from relais.compose.volumes import refuse_link
+from relais.compose.volumes import VOLUMES, refuse_link
 from relais.contracts.stack_definition import Mount
-from relais.system.process import Failed, run
+from relais.system.output import log
+from relais.system.paths import PROGRAMS
+from relais.system.process import Failed, attempt, run
 
 if TYPE_CHECKING:
     from relais.compose.container import Container
+    from relais.compose.stack import Stack
+
+
+def await_volume(stack: Stack) -> bool:
+    """Returns False if the stack ends before. A hand-over has mounted its mirrored volume, but an apply has not."""
+    logged = ""
+    while stack.is_mirrored() and stack.volumes == f"{VOLUMES}/{stack.service}":
+        done = attempt(f"{PROGRAMS}/volume", "take", stack.service)
+        if done.code == 0:
+            break
+        if done.error != logged:
+            log(f"waits for its volume: {done.error}")
+            logged = done.error
+        if stack.ending.wait(1):
+            return False
+    return True
 
 
 def make_folders(container: Container) -> None:

@@ -24,7 +24,7 @@ from relais.compose.network.hold import put_hold
 from relais.compose.network.proxies import Proxies, await_removal
 from relais.compose.network.requests import has_requests
 from relais.compose.network.waiting import room_if_slow
-from relais.compose.new_volumes import make_folders
+from relais.compose.new_volumes import await_volume, make_folders
 from relais.compose.owners import await_owners
 from relais.compose.places import ADOPTIONS, DEFINITIONS, is_cluster_node
 from relais.compose.servers.databases import await_valkey, prepare_database
@@ -32,8 +32,8 @@ from relais.compose.volumes import VOLUMES
 from relais.contracts.stack_definition import StackDefinition
 from relais.system.files import read_json, write_file
 from relais.system.output import log
-from relais.system.paths import PROGRAMS, STACKS, held_port
-from relais.system.process import attempt, run, succeeds
+from relais.system.paths import STACKS, held_port
+from relais.system.process import run, succeeds
 
 if TYPE_CHECKING:
     from relais.compose.versions.overlap import Overlap
@@ -105,7 +105,7 @@ class Stack:
             self.set_up()
         os.makedirs(self.folder, mode=0o700, exist_ok=True)
         self.note_failures()
-        if not self.await_volume():
+        if not await_volume(self):
             return
         self.await_owners(20)
         # Where files keep their owners, a new volume is for a container that writes it.
@@ -126,19 +126,6 @@ class Stack:
 
     def is_mirrored(self) -> bool:
         return "volumeNumber" in self.facts and is_cluster_node()
-
-    def await_volume(self) -> bool:
-        """Returns False if the stack ends before. A hand-over has mounted it, but an apply has not."""
-        why = ""
-        while self.is_mirrored() and self.volumes == f"{VOLUMES}/{self.service}":
-            done = attempt(f"{PROGRAMS}/volume", "take", self.service)
-            if done.code == 0:
-                break
-            if why != (why := done.error):
-                log(f"waits for its volume: {why}")
-            if self.ending.wait(1):
-                return False
-        return True
 
     def queue_packets(self) -> None:
         if self.is_mirrored() and not self.is_trial and self.bridge:
