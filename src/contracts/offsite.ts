@@ -25,8 +25,8 @@ const texts = z.array(z.string()).readonly();
 
 export const sentFolderSchema = z.object({
   path: z.string(),
-  /** `copied`: Syncthing's marker has to be in it. `also`: it has to be there. `if there`: it may be missing. */
-  kind: z.enum(['copied', 'also', 'if there']),
+  /** `Folder` in src/subjects/lifecycle.ts explains them. */
+  kind: z.enum(['copied', 'also', 'if there', 'mirrored']),
   except: texts.optional(),
   /** A program that runs before each look at the files. */
   filledBy: z.string().optional(),
@@ -89,7 +89,7 @@ export const stateSchema = z.object({
   /** That of a second database. */
   'log-mariadb': sentSchema.optional(),
   'log-postgresql': sentSchema.optional(),
-  /** The key is the job: files, log, base, store, room, clock, sqlite, clean, behind. Those of a second database end as above. */
+  /** The key is the job: files, log, base, store, room, clock, sqlite, volume, clean, behind. Those of a second database end as above. */
   troubles: z.record(z.string(), troubleSchema).default({}),
   room: roomSchema.nullish(),
   test: restoreTestSchema.optional(),

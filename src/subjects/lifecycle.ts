@@ -57,8 +57,11 @@ export interface Folder {
   /** For the manual: `the copied folders`. */
   readonly what: string;
   readonly path: string;
-  /** `copied`: Syncthing's marker has to be in it. `also`: it has to be there. `if there`: it may be missing. */
-  readonly kind: 'copied' | 'also' | 'if there';
+  /**
+   * `copied`: Syncthing's marker has to be in it. `also`: it has to be there. `if there`: it may be missing. `mirrored`: it is read from a snapshot of the
+   * volume that has its name.
+   */
+  readonly kind: 'copied' | 'also' | 'if there' | 'mirrored';
   readonly except?: readonly string[] | undefined;
   /** A program on the nodes that fills the folder. It runs before each look at the files, so it has to be quick when nothing has changed. */
   readonly filledBy?: string;
@@ -151,6 +154,8 @@ export interface Standalone {
   /** Says what stays on the kept node. */
   readonly stays?: Lines;
   readonly ends?: Lines;
+  /** Runs on the kept node before anything is changed. If it fails, its first line is the reason, and the rest the remedy. */
+  readonly check?: (config: ClusterConfig) => Command | undefined;
   /** Runs on the kept node after the cluster has ended. It can be run again. */
   readonly step?: (config: ClusterConfig) => StandaloneStep | undefined;
   /** Files that the kept node needs afterwards. Timers among them are started, in place of those with `relais` in their name. @param config as it was applied */
@@ -159,6 +164,8 @@ export interface Standalone {
   readonly afterFiles?: (config: ClusterConfig) => readonly Command[];
   /** Runs on each other node, before its servers are stopped. */
   readonly onOthers?: (config: ClusterConfig) => readonly Command[];
+  /** Runs on a node that an apply has removed, at the end of that apply. */
+  readonly onRemoved?: (config: ClusterConfig) => readonly Command[];
 }
 
 type Lines = (config: ClusterConfig) => readonly string[];

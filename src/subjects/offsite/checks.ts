@@ -48,8 +48,9 @@ export const storeHasRoom: Check = {
     if (free.exitCode === 0 && free.stdout.trim() === '') return [];
     const folders = [
       ...backups.also,
-      ...services.flatMap(({ sync = [], databases = [] }) => [
+      ...services.flatMap(({ sync = [], mirrored = [], databases = [] }) => [
         ...sync,
+        ...mirrored.map(({ folder }) => folder),
         ...databases.map(({ engine }) => `/var/lib/${engine === 'mariadb' ? 'mysql' : engine}`),
       ]),
     ];

@@ -67,3 +67,9 @@ it('names a store that is nearly full once', () => {
   const troubles = { room: trouble(1, 'The store is nearly full') };
   expect(messages({ troubles }, { troubles })).toEqual(['Off-site backups, on two: The store is nearly full.']);
 });
+
+it('does not call a backup complete while a volume fails, and names that volume', () => {
+  const troubles = { volume: trouble(100, '/srv/volumes/chat is not backed up: It has no room.') };
+  expect(statusOf(seen({ troubles })).whole?.ageSeconds).toBe(100);
+  expect(messages({ troubles })).toEqual([expect.stringContaining('On two: /srv/volumes/chat is not backed up')]);
+});

@@ -53,7 +53,8 @@ export const statusOf = ({ store, engines, nodes, nowS }: Seen): OffsiteStatus =
       .filter(({ at }) => at <= nowS + clockSlackS)
       .toSorted((a, b) => b.at - a.at)[0];
   const parts = [
-    newest(({ files }) => files),
+    // The files are still sent while a volume fails.
+    newest(({ files, troubles: { volume } }) => files && { at: Math.min(files.at, volume?.since ?? files.at) }),
     ...engines.map(({ name, suffix }) => newest((node) => (suffix === undefined ? node.log : node[`log-${name}`]))),
   ];
   const [oldest] = parts.toSorted((a, b) => (a?.at ?? 0) - (b?.at ?? 0));
@@ -75,7 +76,10 @@ export const judgeOffsite = (seen: Seen, place: Place | undefined): readonly Dia
 
 const sentence = (text: string): string => visible(text).replace(/\.?$/, '.');
 
-const sendingJobs = [...['base', 'log'].flatMap((job) => [job, `${job}-mariadb`, `${job}-postgresql`]), 'files'];
+const sendingJobs = [
+  ...['base', 'log'].flatMap((job) => [job, `${job}-mariadb`, `${job}-postgresql`]),
+  ...['files', 'volume'],
+];
 
 const findLate = ({ store, nodes, nowS }: Seen, { whole }: OffsiteStatus, place: Place | undefined): Diagnostic[] => {
   const reasons = nodes.flatMap(({ host, troubles }) => {
@@ -124,6 +128,7 @@ const troubleKinds: Readonly<Record<string, readonly [seconds: number, remedy: s
   room: [0, 'Give the store more room, or keep fewer days: backups: { to: …, keep: 7 }'],
   clock: [0, 'See which clock is wrong, on the node and on the arbiter: timedatectl'],
   sqlite: [600, 'Correct that. Until then the store has an older copy of that database.'],
+  volume: [600, 'Correct that. Until then the store has an older copy of that volume, or none.'],
   fill: [600, 'Correct that. Until then a restore needs the registry of the images.'],
   emptied: [
     0,

@@ -95,7 +95,8 @@ const nodeElements = (
   ];
 };
 
-const kinds = ['copied', 'also', 'if there'] as const;
+/** A restore keeps this order, and one of the others may contain a mirrored folder. */
+const kinds = ['copied', 'also', 'if there', 'mirrored'] as const;
 
 const settingsOf = (
   config: ClusterConfig,

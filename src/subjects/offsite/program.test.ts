@@ -97,7 +97,7 @@ def fetch(snapshot, old):
         write_record(f"{old}{ROOT}/var/lib/relais/history/1/relais.yaml", {})
 listed = [{"id": name, "kind": "files", "era": era, "at": 9} for name, era in (("old", 1), ("new", 1), ("by hand", 0))]
 with patch.multiple(
-    verify, SETTINGS={"addresses": ["192.0.2.1"]}, send_files=id, era_by_hand=id, list_snapshots=lambda _: listed,
+    verify, SETTINGS={"addresses": ["192.0.2.1"]}, send_all_files=id, era_by_hand=id, list_snapshots=lambda _: listed,
     fetch_machine=fetch, restic_words=lambda *words, **_: words[2], pipe=lambda name, _: read.append(name),
 ):
     try:

@@ -36,7 +36,7 @@ SentFolder = TypedDict(
     "SentFolder",
     {
         "path": str,
-        "kind": Literal["copied", "also", "if there"],
+        "kind": Literal["copied", "also", "if there", "mirrored"],
         "except": NotRequired[list[str]],
         "filledBy": NotRequired[str],
     },

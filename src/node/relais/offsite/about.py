@@ -21,6 +21,8 @@ def describe_machine(files: FilesState, copies: dict[str, SqliteCopy], places: P
     before: About = read_record(ABOUT, {})
     installed_at = [each.st_mtime_ns for each in stats("/var/lib/dpkg/status")]
     is_same = before.get("installedAt") == installed_at
+    volumes = places["volumes"]
+    real = {each["path"]: os.path.realpath(each["path"]) for each in SETTINGS["folders"]}
     release = dict(re.findall(r'^(\w+)="?([^"\n]*)', read_existing("/etc/os-release"), re.M))
     return {
         "format": 1,
@@ -32,11 +34,12 @@ def describe_machine(files: FilesState, copies: dict[str, SqliteCopy], places: P
         "installedAt": installed_at,
         "packages": before["packages"] if is_same else call("apt-mark", "showmanual").split(),
         "packagedJobs": before["packagedJobs"] if is_same and "packagedJobs" in before else packaged_jobs(),
-        "places": {each["path"]: os.path.realpath(each["path"]) for each in SETTINGS["folders"]},
+        "places": real | {path: each["real"] for path, each in volumes.items()},
+        "volumes": volumes,
         "owners": sorted(files.owners),
         "sqlite": copies,
-        "count": files.file_count,
-        "bytes": files.size,
+        "count": files.file_count + sum(each["count"] for each in volumes.values()),
+        "bytes": files.size + sum(each["bytes"] for each in volumes.values()),
         "filled": places["filled"],
         "emptied": places["emptied"],
     }

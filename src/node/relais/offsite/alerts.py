@@ -14,6 +14,7 @@ UNIT = "relais-offsite.service"
 PATIENCE_S = {
     "sqlite": 600,
     "fill": 600,
+    "volume": 600,
     "base": 3600,
     "clean": 86400,
     **dict.fromkeys(("room", "clock", "emptied", "filter"), 0),
@@ -35,7 +36,7 @@ def report_freshness(reported_at: float | None) -> float | None:
         "test": ("test" not in state or not has_failed(state["test"]), "A successful test of the off-site backup"),
         "room": (not lasts("room", "clean"), "Making room in the store of the backups"),
         "clock": (not lasts("clock"), "Setting the clock, which dates the backups,"),
-        "whole": (not lasts("sqlite", "base", "fill", "emptied", "filter"), "A part of the off-site backup"),
+        "whole": (not lasts("sqlite", "base", "fill", "emptied", "filter", "volume"), "A part of the off-site backup"),
     }
     for name, (is_good, what) in notes.items():
         # The first backup may take hours.

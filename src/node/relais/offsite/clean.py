@@ -41,6 +41,8 @@ def needless(log: list[Snapshot], everything: list[Snapshot], keep_days: int) ->
     stays = staying(of_kind("files", everything), keep_days)
     last_full = {name for each in stays for name in each.get("keeps", "").split("+")}
     stays += [each for each in everything if each["id"][:8] in last_full]
+    # A volume is sent before the files that name it.
+    stays += {(each["kind"], each["node"]): each for each in everything if is_awaited(each, everything)}.values()
     for suffix in ("", "-mariadb", "-postgresql"):
         logs, bases = staying(of_kind(f"log{suffix}", log), keep_days), of_kind(f"base{suffix}", everything)
         # A base is sent before the first log that names it.
@@ -51,6 +53,12 @@ def needless(log: list[Snapshot], everything: list[Snapshot], keep_days: int) ->
         stays += [*logs, *(each for each in bases if each["base"] in needed)]
     ids = {each["id"] for each in stays}
     return [[each["id"] for each in found if each["id"] not in ids] for found in (log, everything)]
+
+
+def is_awaited(volume: Snapshot, everything: list[Snapshot]) -> bool:
+    """Whether it is a volume's snapshot for which its node has sent no files yet."""
+    later = (each for each in everything if each["kind"] == "files" and each["at"] >= volume["at"])
+    return volume["kind"].startswith("volume-") and all(each["node"] != volume["node"] for each in later)
 
 
 def staying(found: list[Snapshot], keep_days: int) -> list[Snapshot]:

@@ -15,23 +15,37 @@ from relais.offsite.restic import restic
 from relais.offsite.snapshots import back_up_changes, list_snapshots, of_kind
 from relais.offsite.sqlite_copies import SQLITE, copy_databases
 from relais.offsite.state import ETC, PROGRAMS, ROOT, SETTINGS, alone, note, note_trouble, recall
+from relais.offsite.volumes import send_volumes
 
 NEVER = (f"{ETC}/password", f"{ETC}/key", f"{ETC}/s3.json", f"{ROOT}/var/lib/relais/history/*/snapshot", PROGRAMS)
 # As restic 0.18 and 0.14 report it.
 DELETED_MEANWHILE = r'no such file|"Err":2\b'
 
 
-def send_files(era: int, files: FilesState | None = None) -> None:
+def send_all_files(era: int) -> None:
+    """For a command, which must not succeed without a volume."""
+    if failures := send_files(era):
+        raise Refused(" ".join(failures))
+
+
+def send_files(era: int, files: FilesState | None = None) -> list[str]:
+    """Returns why volumes were not sent. With `files`, those that have not changed are not read."""
     with alone("all"):
-        at = int(time.time())
+        at, is_by_hand = int(time.time()), files is None
         files = files or look_at_files()
         copies, failures = copy_databases(files.databases)
         last_id, last = last_sent(era)
         places = filled_and_emptied(files.with_files, last_id, last)
+        before = last.get("volumes", {})
+        for volume in before.values() if is_by_hand else ():
+            volume["mark"] = ""
+        places["volumes"], unsent = send_volumes(at, before)
+        note_trouble("volume", " ".join(unsent) or None)
         emptied = places["emptied"]
         for place in emptied.keys() - last.get("emptied", {}).keys():
             emptied[place] = fullest_snapshot(place) or emptied[place]
-        write_record(ABOUT, describe_machine(files, copies, places))
+        about = describe_machine(files, copies, places)
+        write_record(ABOUT, about)
         folders = present_folders()
         # Where there is no copy, the file itself is better than nothing.
         live = [escape(path) + ending for path in copies for ending in ("", "-wal", "-shm", "-journal")]
@@ -41,13 +55,16 @@ def send_files(era: int, files: FilesState | None = None) -> None:
         # With the numbers of inodes, a node would read every file again that another node has sent.
         words = ["--ignore-inode", *(f"--exclude={each}" for each in left_out), "--", *filter(os.path.exists, paths)]
         tags: dict[str, str | int] = {"kind": "files", "at": at, "era": era}
-        if keeps := "+".join(sorted(set(emptied.values()))):
+        if keeps := "+".join(sorted({*emptied.values(), *(each["id"][:8] for each in places["volumes"].values())})):
             tags["keeps"] = keeps
         made = back_up_changes("all", tags, *words, forgives=DELETED_MEANWHILE)
-        note(files={"at": at, "digest": files.digest, "count": files.file_count, "bytes": files.size})
+        # Without a digest, the next look tries again.
+        digest = "" if unsent else files.digest
+        note(files={"at": at, "digest": digest, "count": about["count"], "bytes": about["bytes"]})
         note(places={"era": era, "id": made, **places})
-        note_trouble("emptied", f"{', '.join(emptied)} had files, and is empty now." if keeps else None)
+        note_trouble("emptied", f"{', '.join(emptied)} had files, and is empty now." if emptied else None)
         note_trouble("sqlite", failures[0] if failures else None)
+        return unsent
 
 
 def last_sent(era: int) -> tuple[str, Places]:

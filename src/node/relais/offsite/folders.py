@@ -16,6 +16,7 @@ from relais.offsite.state import ETC, PROGRAMS, ROOT, SETTINGS, alone, note, not
 
 OF_SYNCTHING = (".stfolder", ".stignore", ".syncthing.*.tmp")
 DEPLOYED = re.compile(rf"{re.escape(ROOT)}/srv/relais/[^/]+/(versions|brought)/")
+OF_KIND = {"copied": OF_SYNCTHING, "mirrored": ("/lost+found",)}
 PROCESS_NAMES = {"mariadb": "mariadbd\n", "postgresql": "postgres\n"}
 # For each path: inode and time when it was read, and whether it is a database.
 was_read: dict[str, tuple[tuple[int, int], bool]] = {}
@@ -29,7 +30,7 @@ class FilesState(NamedTuple):
     # Those of SQLite.
     databases: dict[str, os.stat_result]
     owners: set[tuple[int, int]]
-    # The folders of database servers.
+    # The folders of database servers, and of mirrored volumes.
     live: list[str]
     # The folders that have a file.
     with_files: set[str]
@@ -40,7 +41,7 @@ def look_at_files() -> FilesState:
     digest = hashlib.sha256()
     count = size = 0
     databases, owners, with_files = {}, set(), set()
-    live = live_folders()
+    live = [*live_folders(), *(os.path.realpath(each["path"]) for each in mirrored_folders())]
     # A single server sends /usr/local, but not the programs of relais. So their many modules must not count.
     left_out = [escape(each) for each in (*live, f"{PROGRAMS}/python")]
     for folder in present_folders():
@@ -103,15 +104,20 @@ def present_folders() -> list[SentFolder]:
             raise Refused(f"{path} is empty or not mounted.")
         if folder["kind"] == "also" and not os.path.exists(path):
             raise Refused(f"{path} is not there.")
-        if os.path.exists(path):
+        if folder["kind"] != "mirrored" and os.path.exists(path):
             folders.append(folder.copy())
             folders[-1]["path"] = os.path.realpath(path)
     return folders
 
 
+def mirrored_folders() -> list[SentFolder]:
+    """Their live files are never read: see volumes.py."""
+    return [each for each in SETTINGS.get("folders", []) if each.get("kind") == "mirrored"]
+
+
 def excepted(folder: SentFolder) -> list[str]:
     """Patterns as restic reads them. Other folders of the list are left to their own turn."""
-    names = [*folder.get("except", []), *(OF_SYNCTHING if folder["kind"] == "copied" else [])]
+    names = [*folder.get("except", []), *OF_KIND.get(folder["kind"], ())]
     return [escape(folder["path"]) + (name if name.startswith("/") else f"/**/{name}").rstrip("/") for name in names]
 
 

@@ -9,7 +9,7 @@ class Snapshot(TypedDict):
     """Its id, and its tags."""
 
     id: str
-    # files, base or log. A second database has its engine in the kind: base-mariadb, log-mariadb.
+    # files, volume-NAME, base or log. A second database has its engine in the kind: base-mariadb, log-mariadb.
     kind: str
     site: str
     restores: int
@@ -21,7 +21,7 @@ class Snapshot(TypedDict):
     # NODE/NAME of a base, and the earliest moment that its log brings back.
     base: NotRequired[str]
     since: int
-    # The last snapshots in which emptied folders had files, joined by +.
+    # The snapshots of its volumes, and the last ones in which emptied folders had files, joined by +.
     keeps: NotRequired[str]
 
 
@@ -63,7 +63,24 @@ class SqliteCopy(TypedDict):
     mode: int
 
 
+class SentVolume(TypedDict):
+    """The snapshot of a mirrored volume."""
+
+    id: str
+    at: int
+    # The path that its files have there.
+    real: str
+    count: int
+    bytes: int
+    # While it is the same, nothing was written.
+    mark: str
+    # A later snapshot has failed.
+    isStale: bool
+
+
 class Places(TypedDict, total=False):
+    # By their folders.
+    volumes: dict[str, SentVolume]
     filled: list[str]
     # With the last snapshot in which each had files.
     emptied: dict[str, str]

@@ -26,7 +26,7 @@ from contextlib import suppress
 from relais.offsite.chain import check_base_in_store, send_base, send_log
 from relais.offsite.clean import clean
 from relais.offsite.engines import ENGINES
-from relais.offsite.files import send_files
+from relais.offsite.files import send_all_files
 from relais.offsite.moment import list_moments, start_moment
 from relais.offsite.programs import FAILURES, Refused
 from relais.offsite.restic import ACCESS, NO_REPOSITORY, REPOSITORIES, restic, restic_words
@@ -111,7 +111,7 @@ def send_now() -> None:
     # The other node sends the files meanwhile.
     state = read_state()
     if state.get("role") != "waits" or "behind" not in state.get("troubles", {}):
-        send_files(era_by_hand("all"))
+        send_all_files(era_by_hand("all"))
     print(json.dumps({"store": ACCESS.store["name"], **recall("files", {})}))
 
 

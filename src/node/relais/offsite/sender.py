@@ -32,6 +32,7 @@ from relais.offsite.snapshots import IDLE_S
 from relais.offsite.state import ETC, SETTINGS, alone, is_apply_running, note, note_trouble, read_state, recall
 from relais.offsite.times import has_passed
 from relais.offsite.turns import SERVING_SENDS, TURN, ask_attribute, catch_up, era_of, is_sending, take_turns
+from relais.offsite.volumes import marks_of_volumes, refuse_old_volumes
 from relais.system.output import log
 from relais.system.package import Inputs
 
@@ -111,10 +112,15 @@ class FilesJob(SendingJob):
         for service in [] if TURN.is_serving else SETTINGS["servicesWithFiles"]:
             if ask_attribute(f"files-complete-{service}").get(SETTINGS["node"]) != "1":
                 raise Refused("This node does not have all files yet.")
-        files = look_at_files()
+        if not TURN.is_serving:
+            refuse_old_volumes()
+        files, marks, began = look_at_files(), marks_of_volumes(), time.monotonic()
+        files = files._replace(digest=files.digest + marks)
         self.send_if_changed("files", at, files.digest, lambda: send_files(era_of("all"), files))
         # restic needs a second of a processor for 20,000 files that have not changed. It gets a tenth of the time.
-        return min(max(EVERY_S, files.file_count / 2000), IDLE_S / 2)
+        # So does a volume, in which a server may change large files all the time.
+        for_volumes_s = 10 * (time.monotonic() - began) if marks else 0
+        return min(max(EVERY_S, files.file_count / 2000, for_volumes_s), IDLE_S / 2)
 
 
 class LogJob(SendingJob):
@@ -193,7 +199,7 @@ class StoreJob:
             self.looked_at = time.monotonic()
         if not TURN.is_own:
             # The node that sends reports these.
-            for job in ("clean", "sqlite", "fill", "emptied"):
+            for job in ("clean", "sqlite", "fill", "emptied", "volume"):
                 note_trouble(job, None)
         # A machine that lost its power while it cleaned up has left its lock.
         is_locked = any(each["why"].startswith(LOCKED) for each in read_state().get("troubles", {}).values())

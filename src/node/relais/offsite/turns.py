@@ -16,6 +16,7 @@ from relais.offsite.programs import FAILURES, Refused, succeeds_soon
 from relais.offsite.snapshots import IDLE_S, list_snapshots, refuse_other_site
 from relais.offsite.state import SETTINGS, note, read_state, recall
 from relais.offsite.times import has_passed
+from relais.offsite.volumes import refuse_old_volumes
 from relais.system.addresses import find_present
 from relais.system.pacemaker import read_attribute
 
@@ -126,6 +127,7 @@ def catch_up() -> float:
     copied = {"files": SETTINGS["servicesWithFiles"], "valkey": has_valkey}
     if why := why_behind(TURN.applied_elsewhere, {name for name, is_there in copied.items() if is_there}):
         raise Refused(why)
+    refuse_old_volumes()
     if first_seen is None or first_seen[0] != absences:
         first_seen = (absences, time.monotonic())
     TURN.complete = first_seen

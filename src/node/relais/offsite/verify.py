@@ -12,7 +12,8 @@ from relais.offsite.chain import send_base, send_log
 from relais.offsite.disk import read_record
 from relais.offsite.engine import Engine
 from relais.offsite.engines import ENGINES
-from relais.offsite.files import list_sent, send_files
+from relais.offsite.files import list_sent, send_all_files
+from relais.offsite.folders import mirrored_folders
 from relais.offsite.formats import About, Snapshot
 from relais.offsite.programs import FAILURES, Refused, pipe
 from relais.offsite.recovery import end_second_server, open_stored, recover, second_server
@@ -21,6 +22,7 @@ from relais.offsite.snapshots import IDLE_S, first_usable, list_snapshots, newes
 from relais.offsite.state import HOME, SETTINGS, alone, is_apply_running, note
 from relais.offsite.times import has_passed, time_text
 from relais.offsite.turns import era_by_hand
+from relais.offsite.volumes import has_unused_volume, is_new
 
 
 class Compared(NamedTuple):
@@ -94,7 +96,10 @@ def verify_files() -> int:
     began = time.monotonic()
     while era_by_hand("all") == 0 and not list_sent() and not has_passed(IDLE_S, began):
         time.sleep(2)
-    send_files(era_by_hand("all"))
+    # After a first apply, this node may not know yet that a volume has got its file system.
+    while has_unused_volume() and not has_passed(30, began):
+        time.sleep(2)
+    send_all_files(era_by_hand("all"))
     old = f"{HOME}/tested"
     passed: list[Passed] = []
 
@@ -113,5 +118,10 @@ def verify_files() -> int:
         raise Refused(f"A restore would pass over the files of {passed[0]['time']}. {passed[0]['why']}")
     if file is None and SETTINGS["addresses"]:
         raise Refused(f"The files of {time_text(chosen['at'])} have no relais.yaml, which a restore needs.")
-    pipe(restic_words("all", "dump", chosen["id"], "/", reads=True), ["cat"])
+    volumes = about.get("volumes", {})
+    for path in (each["path"] for each in mirrored_folders() if each["path"] in volumes or not is_new(each)):
+        if path not in volumes or volumes[path]["isStale"]:
+            raise Refused(f"The files of {time_text(chosen['at'])} lack the newest data of {path}.")
+    for snapshot in (chosen["id"], *(each["id"] for each in volumes.values())):
+        pipe(restic_words("all", "dump", snapshot, "/", reads=True), ["cat"])
     return about["count"]
