@@ -25,6 +25,8 @@ export const passedSchema = z.object({ kind: z.string(), time: z.string(), why: 
 
 export const folderSchema = z.object({ path: z.string(), kind: z.string() });
 
+export const sentVolumeSchema = z.object({ at: z.int(), bytes: z.number(), isStale: z.boolean() });
+
 const chosen = {
   files: chosenFilesSchema,
   database: chosenLogSchema.nullable(),
@@ -57,6 +59,8 @@ export const foundSchema = z.object({
     packages: z.array(z.string()),
     /** Folders that had lost their files, with the last snapshot that has them. */
     emptied: z.record(z.string(), z.string()).default({}),
+    /** The snapshots of mirrored folders. `isStale`: a later one has failed. */
+    volumes: z.record(z.string(), sentVolumeSchema).default({}),
     count: z.number(),
     bytes: z.number(),
   }),

@@ -1,4 +1,5 @@
 /** The texts of `relais restore` before its question, and at its end. */
+
 import path from 'node:path';
 import { quote } from '../../command/quote.ts';
 import { adviseRecords, delegationOf } from '../../config/dns-records.ts';
@@ -10,6 +11,7 @@ import type { Prepared } from '../../extras/restore/prepare-restore.ts';
 import { firewallProgram, isRehearsal } from '../../extras/restore/rehearsal.ts';
 import { restoreHome, sizeOfDatabases } from '../../extras/restore/restore-program.ts';
 import type { PreparedServer } from '../../extras/restore/single-server.ts';
+import { volumesLeftOut } from '../../extras/restore/volumes.ts';
 import { sizeText } from '../../extras/twin/describe-server.ts';
 import { sameIp } from '../../net/ip.ts';
 import { enginesNamed } from '../../subjects/database-engines.ts';
@@ -87,6 +89,7 @@ const momentRows = (
     ...databases.map((text) => row('database', text)),
     row('files', `as of ${files.time}: ${about.count.toLocaleString('en')} files, ${sizeText(about.bytes)}`),
     ...Object.keys(about.emptied).map((folder) => row('', `${folder} was empty then: its last files come back`)),
+    ...volumesLeftOut(about).map(({ message }) => row('', message)),
     row('missing', whatIsMissing(found)),
   ];
 };

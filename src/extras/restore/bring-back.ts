@@ -23,6 +23,7 @@ import type { Prepared } from './prepare-restore.ts';
 import { blockOutgoing, isRehearsal, stopCron } from './rehearsal.ts';
 import { endRestore, installPackages, order, packContent } from './restore-program.ts';
 import { runStep, together, type Watched } from './steps.ts';
+import { volumesLeftOut } from './volumes.ts';
 
 /** Each machine notes what it has done, so another run continues from there. @returns what did not come back. @throws StepFailed */
 export const bringBack = async (prepared: Prepared, watched: Watched, logIn: LogIn): Promise<readonly Diagnostic[]> => {
@@ -33,7 +34,8 @@ export const bringBack = async (prepared: Prepared, watched: Watched, logIn: Log
     await inFolder(folder, async () => void (await writeSchemaBeside(prepared.file, printJsonSchema())));
   await inFolder(folder, () => writeOwnFiles(folder, config, found.ownFiles, prepared.access));
   const filled = machines.map((machine) => fill(machine, prepared, watched, logIn));
-  const notes = (await together([...filled, prepareArbiter(prepared, watched).then(() => [])])).flat();
+  const ofMachines = await together([...filled, prepareArbiter(prepared, watched).then(() => [])]);
+  const notes = [...ofMachines.flat(), ...volumesLeftOut(found.about)];
   await fetchSites(prepared, watched);
   if (isRehearsal(prepared.run)) return notes;
   await refuseNewSnapshots(first, found, watched);

@@ -15,6 +15,7 @@ import { type NewFile, newFile } from './new-file.ts';
 import { addressesOf, type NewMachine } from './new-machines.ts';
 import { needsAddresses, needsArbiter, whyNotApart } from './rehearsal.ts';
 import type { Access } from './restore-program.ts';
+import { mirroredIn } from './volumes.ts';
 
 export interface FileOptions {
   readonly access: Access;
@@ -81,6 +82,9 @@ export const makeFile = async (
   const { config, diagnostics } = readConfig(text, file, undefined, context.cwd);
   const tooNear = options.rehearse ? whyNoRehearsal(config, diagnostics, rewritten, options) : [];
   if (tooNear.length > 0) return tooNear;
+  const [volume] = mirroredIn(settings);
+  if (options.rehearse && volume !== undefined && config !== undefined && config.arbiter === undefined)
+    return [needsArbiter(`The volume ${visible(volume)}`)];
   if (config === undefined) {
     await beginFolder(folder, mark, text);
     const remedy = 'Edit that file as the errors above say, and run the same command again.';

@@ -19,6 +19,7 @@ import { rehearsalPrefix, whyOtherRun } from './rehearsal.ts';
 import { type Access, lastLineOf, order, sizeOfDatabases } from './restore-program.ts';
 import { isSingleServer, type PreparedServer } from './single-server.ts';
 import { runStep, together, type Watched } from './steps.ts';
+import { roomForVolumes } from './volumes.ts';
 
 export interface RestoreOptions extends FileOptions {
   /** As the admin typed it. */
@@ -151,7 +152,7 @@ const inspect = async (machine: NewMachine, found: Found, old: readonly Place[],
 const whyNoRoom = ({ name, begun, filled, databases, free }: Seen, found: Found): Diagnostic[] => {
   const data = [...databases, ...filled];
   // With room for the packages, and for the first nightly backup.
-  const needed = found.about.bytes + 1.3 * sizeOfDatabases(found) + 2e9;
+  const needed = found.about.bytes + roomForVolumes(found.about) + 1.3 * sizeOfDatabases(found) + 2e9;
   if (data.length > 0)
     return [
       fault('restore/has-data', {

@@ -35,7 +35,7 @@ table inet $table {
     fib daddr type local accept
     oifname "podman*" accept
     oifname "br-*" accept
-    oifname { "docker0", "relais0" } accept
+    oifname { "docker0", "relais0", "relais1" } accept
     $(sed -n 's/^[0-9.]\+$/ip daddr & accept/p; s/^[0-9a-fA-F.]*:[0-9a-fA-F:.]*$/ip6 daddr & accept/p' "$0.addresses")
     udp dport { 53, 67, 123, 547 } accept comment "DNS, DHCP and NTP"
     tcp dport 53 accept

@@ -72,9 +72,9 @@ export const whyNotApart = (
   ];
 };
 
-export const needsArbiter = (): Diagnostic =>
+export const needsArbiter = (what = 'The database'): Diagnostic =>
   fault('restore/no-arbiter', {
-    message: 'The database needs an arbiter, and a rehearsal leaves the real one alone.',
+    message: `${what} needs an arbiter, and a rehearsal leaves the real one alone.`,
     remedy: 'Name a third spare machine: --arbiter ADDRESS',
   });
 

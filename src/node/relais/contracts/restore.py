@@ -35,6 +35,12 @@ class Folder(TypedDict):
     kind: str
 
 
+class SentVolume(TypedDict):
+    at: int
+    bytes: float
+    isStale: bool
+
+
 class FoundAboutSettings(TypedDict):
     cluster: str
     node: str
@@ -54,6 +60,7 @@ class FoundAbout(TypedDict):
     architecture: str
     packages: list[str]
     emptied: dict[str, str]
+    volumes: dict[str, SentVolume]
     count: float
     bytes: float
 

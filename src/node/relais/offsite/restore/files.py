@@ -105,7 +105,8 @@ def fill_stage(path: str, real: str, stage: str) -> list[str]:
     make_folder(path)
     shutil.rmtree(stage, ignore_errors=True)
     os.mkdir(stage, 0o700)
-    fetch_folder(snapshot, real, stage)
+    volume = about.get("volumes", {}).get(path)
+    fetch_folder(volume["id"] if volume else snapshot, real, stage)
     for place, last_full in about.get("emptied", {}).items():
         if f"{place}/".startswith(f"{real}/"):
             fetch_last_full(place, last_full, stage)

@@ -18,6 +18,7 @@ from relais.offsite.restore.old_machine import OLD, fetch_old, read_about
 from relais.offsite.restore.progress import STATE, is_rehearsal, read_progress
 from relais.offsite.snapshots import first_usable, list_snapshots, newest_first, of_kind, sent_files
 from relais.offsite.times import read_time, spans_text, time_text
+from relais.offsite.volumes import refuse_lost_volumes
 
 
 def find(order: FindOrder) -> Found:
@@ -37,7 +38,7 @@ def find(order: FindOrder) -> Found:
     if has_begun and (not is_rehearsal() or any(each["id"] == begun["files"]["id"] for each in files)):
         wanted = [cast(Snapshot, begun["files"])]
     passed: list[Passed] = []
-    chosen = first_usable(wanted, open_files, passed)
+    chosen = first_usable(wanted, lambda each: open_files(each, everything), passed)
     found: Found = {
         # With all its tags, which the next run reads again.
         "files": cast(ChosenFiles, {**chosen, "time": time_text(chosen["at"])}),
@@ -55,9 +56,10 @@ def find(order: FindOrder) -> Found:
     return found
 
 
-def open_files(snapshot: Snapshot) -> Snapshot:
+def open_files(snapshot: Snapshot, everything: list[Snapshot]) -> Snapshot:
     fetch_old(snapshot["id"])
     check_about(read_about())
+    refuse_lost_volumes(read_about(), everything)
     return snapshot
 
 
