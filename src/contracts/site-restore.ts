@@ -7,7 +7,7 @@ const texts = z.array(z.string()).readonly();
 export const sitePartsSchema = z.object({
   name: z.string(),
   ip: z.string(),
-  /** The replicated ones. */
+  /** The replicated and the mirrored ones. */
   folders: texts,
   /** Their units. */
   jobs: texts,

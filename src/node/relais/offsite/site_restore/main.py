@@ -16,6 +16,7 @@ import time
 from collections.abc import Callable
 
 from relais.contracts.site_restore import Answer, Around, Change, Compared, NearSnapshot, SiteParts
+from relais.offsite.folders import mirrored_folders
 from relais.offsite.formats import Snapshot
 from relais.offsite.programs import Refused
 from relais.offsite.restic import ACCESS
@@ -65,6 +66,7 @@ def follow(site: Site, copy: str, mirror: Mirror) -> Mirror:
     for folder in site.folders:
         if os.path.islink(copy + folder) or not os.path.isdir(copy + folder):
             raise Refused(f"The backup of that time does not have {folder}.", "Take a later moment.")
+        mirror.is_exact = any(os.path.realpath(each["path"]) == folder for each in mirrored_folders())
         mirror.follow(copy + folder, folder)
     return mirror
 

@@ -22,6 +22,8 @@ JOURNALS = ("-wal", "-shm", "-journal")
 class Mirror:
     is_excepted: Callable[[str], object]
     writes: bool
+    # For a mirrored volume: owners, modes and extended attributes are those of the copy.
+    is_exact: bool = False
     # Paths, by what happens to them.
     changes: dict[str, list[str]] = field(default_factory=lambda: {"restored": [], "replaced": [], "removed": []})
     users: dict[int, int] = field(default_factory=dict)
@@ -31,6 +33,8 @@ class Mirror:
         """The owner may have another number on this node, or the site another user by now."""
         then, now = os.stat(copy), os.stat(folder)
         self.users, self.groups = {then.st_uid: now.st_uid}, {then.st_gid: now.st_gid}
+        if self.is_exact:
+            self.users, self.groups = {}, {}
         with _entered(folder) as live:
             self._folder(copy, live, folder)
 
@@ -63,9 +67,9 @@ class Mirror:
                 os.mkdir(live, 0o700)
             with _entered(live) as inside:
                 if self.writes:
-                    self._give(inside, then)
+                    self._give(inside, then, copy)
                 self._folder(copy, inside, shown)
-        elif not now or not _is_same(copy, then, live, now):
+        elif not now or not _is_same(copy, then, live, now) or self._has_other_rights(copy, then, live, now):
             self.changes["replaced" if now else "restored"].append(shown)
             if self.writes:
                 self._put(copy, then, live, now)
@@ -73,9 +77,22 @@ class Mirror:
     def _owner(self, then: os.stat_result) -> tuple[int, int]:
         return self.users.get(then.st_uid, then.st_uid), self.groups.get(then.st_gid, then.st_gid)
 
-    def _give(self, opened: str | int, then: os.stat_result) -> None:
+    def _has_other_rights(self, copy: str, then: os.stat_result, live: str, now: os.stat_result) -> bool:
+        if not self.is_exact:
+            return False
+        owners = [(each.st_uid, each.st_gid, each.st_mode) for each in (then, now)]
+        return owners[0] != owners[1] or _attributes_of(copy) != _attributes_of(live)
+
+    def _give(self, opened: str | int, then: os.stat_result, copy: str) -> None:
         os.chown(opened, *self._owner(then))
         os.chmod(opened, then.st_mode & (0o3777 if stat.S_ISDIR(then.st_mode) else 0o777))
+        if self.is_exact:
+            wanted = _attributes_of(copy)
+            for name in set(os.listxattr(opened)) - wanted.keys():
+                os.removexattr(opened, name)
+            for name, value in wanted.items():
+                os.setxattr(opened, name, value)
+            os.chmod(opened, stat.S_IMODE(then.st_mode))
 
     def _put(self, copy: str, then: os.stat_result, live: str, now: os.stat_result | None) -> None:
         draft = f"{os.path.dirname(live)}/{DRAFT}"
@@ -92,7 +109,7 @@ class Mirror:
                 is_new = is_sqlite(copy) or (now and int(now.st_mtime) == int(then.st_mtime))
                 at = time.time_ns() if is_new else then.st_mtime_ns
                 os.utime(file.fileno(), ns=(at, at))
-                self._give(file.fileno(), then)
+                self._give(file.fileno(), then, copy)
                 os.fsync(file.fileno())
         os.replace(draft, live)
 
@@ -118,6 +135,13 @@ def _entered(folder: str) -> Iterator[str]:
 
 def _read(path: str) -> BinaryIO:
     return open(os.open(path, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK), "rb")
+
+
+def _attributes_of(path: str) -> dict[str, bytes]:
+    with suppress(FileNotFoundError):
+        names = os.listxattr(path, follow_symlinks=False)
+        return {name: os.getxattr(path, name, follow_symlinks=False) for name in names}
+    return {}
 
 
 def _remove(path: str, seen: os.stat_result) -> None:

@@ -8,7 +8,7 @@ from collections.abc import Callable
 
 from relais.offsite.about import ABOUT, check_about
 from relais.offsite.folders import escape, excepted, matcher
-from relais.offsite.formats import About, Snapshot, SqliteCopy
+from relais.offsite.formats import About, SentVolume, Snapshot, SqliteCopy
 from relais.offsite.programs import Refused
 from relais.offsite.restic import restic
 from relais.offsite.site_restore.copies import describe, need_room, notes_of, size_of, version_folders
@@ -29,10 +29,11 @@ class Store:
         copied = {os.path.realpath(each["path"]): each for each in SETTINGS["folders"]}
         patterns = []
         for path in self.site.folders:
-            if path not in copied or not os.path.isdir(f"{path}/.stfolder"):
+            is_mirrored = path in copied and copied[path]["kind"] == "mirrored"
+            if path not in copied or not (os.path.ismount(path) if is_mirrored else os.path.isdir(f"{path}/.stfolder")):
                 raise Refused(f"{path} is not replicated yet, or not mounted.", "See why: relais status")
-            names = [*copied[path].get("except", []), *OF_REPLICATION]
-            patterns += excepted({"path": path, "kind": "copied", "except": names})
+            names = [*copied[path].get("except", []), *(() if is_mirrored else OF_REPLICATION)]
+            patterns += excepted({"path": path, "kind": "mirrored" if is_mirrored else "copied", "except": names})
         return matcher(patterns)
 
     def around(self, at: int) -> tuple[Snapshot | None, Snapshot | None]:
@@ -50,9 +51,19 @@ class Store:
             return
         listed = self._restic("ls", "--json", "--recursive", snapshot, *paths).split("\n")
         size = sum(json.loads(line).get("size", 0) for line in listed if line)
+        volumes = self._volumes(copy)
+        for folder, volume in volumes.items():
+            if volume["isStale"]:
+                remedy = f"Take the moment of its last one: --to @{volume['at']}"
+                raise Refused(f"The backups of {folder} failed at that time.", remedy)
+            size += volume["bytes"]
         # The present files are kept, and missing ones are written again.
         need_room(copy, size + max(size, size_of(self.site.folders)))
         self._restore(snapshot, copy, paths)
+        for folder, volume in volumes.items():
+            self._restic("restore", volume["id"], "--target", copy)
+            os.makedirs(os.path.dirname(copy + folder), exist_ok=True)
+            os.rename(copy + volume["real"], copy + folder)
         for place, each in databases.items():
             path = copy + place
             if os.path.realpath(path) != os.path.realpath(copy) + place:
@@ -65,7 +76,7 @@ class Store:
         """Whether the site differs in the later snapshot."""
         other = f"{copy}/later"
         self._fetch_notes(later, other)
-        if describe(self.site, copy) != describe(self.site, other):
+        if describe(self.site, copy) != describe(self.site, other) or self._volumes(copy) != self._volumes(other):
             return True
         databases = {each["copy"] for top in (copy, other) for each in self._databases(top).values()}
         paths = re.findall(r"(?m)^[-+MT?]+ +(/.*)$", self._restic("diff", snapshot, later))
@@ -80,6 +91,11 @@ class Store:
     def _databases(self, copy: str) -> dict[str, SqliteCopy]:
         about: About = read_json(copy + ABOUT)
         return {path: each for path, each in about["sqlite"].items() if self._is_own(path)}
+
+    def _volumes(self, copy: str) -> dict[str, SentVolume]:
+        about: About = read_json(copy + ABOUT)
+        volumes = {os.path.realpath(path): each for path, each in about.get("volumes", {}).items()}
+        return {path: each for path, each in volumes.items() if path in self.site.folders}
 
     def _is_own(self, path: str) -> bool:
         return any(path.startswith(f"{folder}/") for folder in self.site.folders)

@@ -1,0 +1,102 @@
+"""Backups of mirrored volumes. A folder stands for the snapshot, and a list for the store."""
+
+import os
+import shutil
+import tempfile
+import unittest
+from contextlib import contextmanager
+from pathlib import Path
+from unittest.mock import patch
+
+from relais.offsite import volumes
+from relais.offsite.clean import needless
+from relais.offsite.folders import look_at_files, present_folders
+from relais.offsite.programs import Refused
+from relais.offsite.site_restore.mirror import Mirror
+from relais.offsite.state import SETTINGS
+from relais.system.process import Failed
+
+
+class Volumes(unittest.TestCase):
+    def setUp(self):
+        self.top = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.path, self.disk = f"{self.top}/srv/chat", self.top / "disk"
+        for name in ("db/data", "db/cache/a", "lost+found/b"):
+            (self.disk / name).parent.mkdir(parents=True, exist_ok=True)
+            (self.disk / name).write_text("12345")
+        self.state = {"isComplete": True, "role": "Secondary", "connection": "Connected", "arbiterError": ""}
+        self.state |= {"written": 1, "record": {"isInUse": True}}
+        self.store, self.overflows = [], False
+        folder = {"path": self.path, "kind": "mirrored", "except": ["cache"]}
+        self.enterContext(patch.dict(SETTINGS, node="two", folders=[folder]))
+        fakes = {"volume_snapshot": self.snapshot, "back_up_changes": self.back_up, "state_of": lambda _: self.state}
+        self.enterContext(patch.multiple(volumes, HOME=str(self.top), **fakes))
+
+    @contextmanager
+    def snapshot(self, _name, folder):
+        shutil.copytree(self.disk, folder)
+        yield
+        shutil.rmtree(folder)
+        if self.overflows:
+            raise Failed("It has overflowed.")
+
+    def back_up(self, _repository, _tags, *words):
+        self.store.append(os.stat(f"{words[-1]}/db/data").st_mtime_ns)
+        return f"id{len(self.store)}"
+
+    def test_a_volume_is_read_again_only_after_a_write(self):
+        first = volumes.send_volumes(100, {}).volumes
+        self.assertEqual((first[self.path]["count"], first[self.path]["bytes"]), (1, 5))
+        self.assertEqual(volumes.send_volumes(120, first).volumes, first)
+        self.state["written"] = 2
+        self.assertEqual(volumes.send_volumes(140, first).volumes[self.path]["id"], "id2")
+
+    def test_a_recent_file_is_not_sent_with_its_own_time(self):
+        volumes.send_volumes(100, {})
+        self.assertNotEqual(self.store[0], (self.disk / "db/data").stat().st_mtime_ns)
+
+    def test_an_invalid_snapshot_leaves_the_last_good_one_until_the_next_attempt(self):
+        first = volumes.send_volumes(100, {}).volumes
+        self.state["written"], self.overflows = 2, True
+        sent = volumes.send_volumes(120, first)
+        self.assertEqual(sent.volumes, {self.path: {**first[self.path], "isStale": True}})
+        self.assertEqual(sent.failures, [f"{self.path} is not backed up: It has overflowed."])
+        self.overflows = False
+        self.assertFalse(volumes.send_volumes(140, sent.volumes).volumes[self.path]["isStale"])
+
+    def test_a_new_volume_is_a_failure_only_if_files_wait_for_it(self):
+        self.state["record"]["isInUse"] = False
+        self.assertEqual(volumes.send_volumes(100, {}), ({}, []))
+        shutil.copytree(self.disk, self.path)
+        self.assertIn("no file system yet", volumes.send_volumes(100, {}).failures[0])
+
+    def test_a_spare_without_a_connection_has_not_caught_up(self):
+        volumes.refuse_old_volumes()
+        self.state["connection"] = "Connecting"
+        self.assertRaises(Refused, volumes.refuse_old_volumes)
+
+    def test_the_live_files_are_left_out_of_a_folder_above_them(self):
+        shutil.copytree(self.disk, self.path)
+        SETTINGS["folders"].append({"path": f"{self.top}/srv", "kind": "also"})
+        with patch.multiple("relais.offsite.folders", live_folders=list, fill_folders=list):
+            files = look_at_files()
+        self.assertEqual((files.file_count, files.live), (0, [self.path]))
+        self.assertEqual([each["kind"] for each in present_folders()], ["also"])
+
+    def test_the_store_keeps_those_that_files_name_or_may_yet_name(self):
+        def snapshot(name, kind, at, **tags):
+            return {"id": name, "kind": kind, "at": at, "era": int(kind == "files"), "node": "two", **tags}
+
+        sent = [snapshot(name, "volume-chat", at) for name, at in (("good", 1), ("invalid", 2), ("newest", 3))]
+        self.assertEqual(needless([], [*sent, snapshot("f", "files", 2, keeps="good")], 14), [[], ["invalid"]])
+
+    def test_the_restore_of_a_site_brings_modes_and_attributes_back(self):
+        data = self.disk / "db/data"
+        data.chmod(0o2750)
+        os.setxattr(data, "user.then", b"1")
+        shutil.copytree(self.disk, self.path)
+        os.removexattr(f"{self.path}/db/data", "user.then")
+        os.setxattr(f"{self.path}/db", "user.later", b"1")
+        Mirror(lambda _: False, writes=True, is_exact=True).follow(str(self.disk), self.path)
+        self.assertEqual((os.listxattr(f"{self.path}/db/data"), os.listxattr(f"{self.path}/db")), (["user.then"], []))
+        self.assertEqual(os.stat(f"{self.path}/db/data").st_mode, data.stat().st_mode)
