@@ -7,6 +7,9 @@ import { containerOf, definitionOf, migrationsOf } from './migration.ts';
 
 type Refusal = readonly [why: string, remedy: string];
 
+const asService =
+  'Remove migrate. Make it a service in compose.yaml, and name that in depends_on with condition: service_completed_successfully';
+
 export const migrateHasVersions: Rule = ({ services, isSound }, yaml) =>
   [...services, ...services.flatMap(({ sites }) => sites)].flatMap((owner) => {
     const written = valueAt(yaml.value, owner.path);
@@ -22,10 +25,7 @@ export const migrateHasVersions: Rule = ({ services, isSound }, yaml) =>
 
 const findRefusal = (written: unknown, refuse: (written: unknown) => Refusal | undefined): Refusal | undefined => {
   if (valueAt(written, ['compose', 'keep', 0]) !== undefined)
-    return [
-      'it would not reach the containers under keep',
-      'Remove migrate. Make it a service in compose.yaml, and name that in depends_on with condition: service_completed_successfully',
-    ];
+    return ['it would not reach the containers under keep', asService];
   if (valueAt(written, ['compose']) !== undefined) return undefined;
   if (valueAt(written, ['migrate', 'container']) !== undefined) return ['it has no containers', 'Remove container.'];
   return refuse(written);
@@ -53,6 +53,12 @@ const refuseSite = (written: unknown): Refusal | undefined =>
 export const unknownMigrationContainers = (config: ClusterConfig): readonly Diagnostic[] =>
   migrationsOf(config).flatMap((migration) => {
     const { name, stack, container, place } = migration;
+    if (stack?.isMirrored)
+      return fault('config/migrate-impossible', {
+        place,
+        message: `migrate can’t run for ${name}: it would not reach the stack’s own server, and its mirrored volume would have no backup from just before.`,
+        remedy: asService,
+      });
     if (stack === undefined || stack.diagnostics.some(isFault) || containerOf(migration) !== undefined) return [];
     const known = definitionOf(migration)?.containers.map((each) => each.name) ?? [];
     return fault('config/migrate-container', {
