@@ -1,9 +1,11 @@
 /** Restores files that were deleted in a copied folder, from the nodes that keep them. */
 import { command } from '../command/command.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
+import { mirroredFoldersOf } from '../config/mirrored-folders.ts';
 import { writtenFolder } from '../config/site-names.ts';
 import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
 import type { Host } from '../hosts/host.ts';
+import { offsiteProgram } from '../subjects/offsite/node-files.ts';
 import { type KeptFile, listDeleted, readDeleted, restoreDeleted } from '../subjects/program-data/deleted-files.ts';
 import { copiedFolders } from '../subjects/uploads/copied-folder.ts';
 import type { ActionEnvironment } from './action-context.ts';
@@ -44,7 +46,7 @@ export const restoreFiles = async (
   choose: (found: FoundFiles) => Promise<FoundFiles['files'] | undefined>,
 ): Promise<FilesEnd> => {
   const [folder, below] = findFolder(config, named);
-  if (folder === undefined) return { diagnostics: [notCopied(config, named)] };
+  if (folder === undefined) return { diagnostics: [onVolume(config, named) ?? notCopied(config, named)] };
   const words = timeWords(since);
   if (words === undefined) return { diagnostics: [noTime(since)] };
   await using open = await openHosts(config, context);
@@ -128,6 +130,20 @@ const timeOn = async (
   });
   const now = times.at(-1)?.seconds ?? 0;
   return times.slice(0, -1).find(({ seconds }) => seconds <= now);
+};
+
+const onVolume = (config: ClusterConfig, named: string): Diagnostic | undefined => {
+  const { name, folder } = mirroredFoldersOf(config).find((each) => `${named}/`.startsWith(`${each.folder}/`)) ?? {};
+  if (folder === undefined) return undefined;
+  return fault('files/not-copied', {
+    message: `${folder} is a mirrored volume, so no node keeps its deleted files.`,
+    remedy:
+      config.backups === undefined
+        ? 'Restore the files from your own backup.'
+        : `Fetch them from the off-site backups. Type on a node:
+  ${offsiteProgram} restic all snapshots --tag kind=volume-${name}
+  ${offsiteProgram} restic all restore ID --include FILENAME --target /var/tmp/old`,
+  });
 };
 
 const notCopied = (config: ClusterConfig, named: string): Diagnostic => {

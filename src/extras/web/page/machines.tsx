@@ -97,7 +97,9 @@ const updatesOf = ({ updates }: Machine): Cell => {
   return { text: `${count}${security === 0 ? '' : `, ${security} of them for security`}`, isBad: security > 0 };
 };
 
-const copyOf = ({ uncopied }: Machine, folder: string): Cell => {
+const copyOf = ({ uncopied, mirrors = {} }: Machine, folder: string): Cell => {
+  if (folder in mirrors)
+    return mirrors[folder] ? { text: 'mirrored' } : { text: 'not mirrored: see above', isBad: true };
   if (uncopied === undefined) return { text: 'not known' };
   return uncopied.includes(folder) ? { text: 'not replicated: see above', isBad: true } : { text: 'replicated' };
 };
