@@ -17,7 +17,16 @@ import { checkAccounts, checkApplied, readApplied } from './applied-file.ts';
 import { type LeaveStage, type LeaveStep, leaveSteps, packageSteps } from './leave-steps.ts';
 import { type AddressAtBoot, addressAtBoot, lookAt, type MachineSeen, readAddressAtBoot } from './look.ts';
 import { findPlainFiles } from './plain-files.ts';
-import { checkAbsent, checkAddresses, checkName, checkNote, checkStatus, notThere, stillBusy } from './refusals.ts';
+import {
+  checkAbsent,
+  checkAddresses,
+  checkName,
+  checkNote,
+  checkStatus,
+  checkSubjects,
+  notThere,
+  stillBusy,
+} from './refusals.ts';
 
 export interface LeaveOptions {
   /** Default: the node that serves now. */
@@ -129,6 +138,8 @@ const planFor = async (
   const made = new Map([...observed].map(([name, { applied }]) => [name, applied?.made ?? {}] as const));
   const ports = await portsToClose(config, { nodes: desiredState(config), arbiter: arbiterState(config) }, keep, hosts);
   const isAhead = stage === 'cluster' || stage === 'ending';
+  const unready = isAhead ? await checkSubjects(config, host, context.signal) : [];
+  if (unready.length > 0) return { kind: 'refused', diagnostics: unready };
   const { files, copies } = isAhead
     ? await findPlainFiles(applied, keep, (path) => readText(host, path))
     : { files: [], copies: [] };

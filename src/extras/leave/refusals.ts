@@ -3,7 +3,10 @@ import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { addressesOf } from '../../config/cluster-config.ts';
 import { type Diagnostic, fault, isFault } from '../../diagnostic/diagnostic.ts';
 import { nearest } from '../../diagnostic/nearest.ts';
+import { visible } from '../../diagnostic/text-width.ts';
+import type { Host } from '../../hosts/host.ts';
 import { joinNames } from '../../plan/impact/impact.ts';
+import { standaloneParts } from '../../subjects/subject-list.ts';
 import type { ClusterStatus } from '../../work/status/cluster-status.ts';
 import type { MachineSeen } from './look.ts';
 
@@ -80,6 +83,25 @@ export const checkNote = (keep: string, seen: ReadonlyMap<string, MachineSeen>):
       remedy: `Finish it: relais leave --keep ${noted}`,
     }),
   ];
+};
+
+/** @param host the kept node. @throws HostError */
+export const checkSubjects = async (
+  config: ClusterConfig,
+  host: Host,
+  signal: AbortSignal,
+): Promise<readonly Diagnostic[]> => {
+  const checks = standaloneParts.flatMap(({ check }) => check?.(config) ?? []);
+  const answers = await Promise.all(checks.map((check) => host.run(check, { signal })));
+  return answers.flatMap(({ exitCode, stderr }) => {
+    if (exitCode === 0) return [];
+    const [why, ...remedy] = stderr.trim().split('\n').map(visible);
+    return fault('leave/not-ready', {
+      host: host.name,
+      message: `${host.name} can’t continue alone. ${why || 'It did not say why.'}`,
+      remedy: remedy.join('\n') || 'Run the same command again.',
+    });
+  });
 };
 
 /** Without a cluster there, an earlier run has ended it. */

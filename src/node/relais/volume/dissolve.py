@@ -1,0 +1,209 @@
+"""Ends mirrored volumes. relais sends this module, and each verb is safe to repeat.
+
+    dissolve check NAME…     for `relais leave`: fails unless this node can keep just these volumes
+    dissolve prepare NAME…   their stacks no longer start while their data are in an image
+    dissolve keep NAME…      makes a plain folder of each, and starts its stack on that
+    dissolve abandon NAME…   on another node: ends the mirror, and sets the images aside
+"""
+
+import glob
+import os
+import shutil
+import sys
+import time
+from contextlib import suppress
+
+from relais.system.files import remove, sync_path, write_file
+from relais.system.paths import PROGRAMS
+from relais.system.process import Failed, run, succeeds
+from relais.volume import disks, mount
+from relais.volume.drbd import TUNNEL, TUNNEL_UNIT, Drbd, configuration_file, read_drbd
+from relais.volume.places import HOME, Volume
+from relais.volume.record import load_own
+
+SETTINGS, UNITS = "/etc/relais/volumes", "/etc/systemd/system"
+# `relais leave` deletes this folder last.
+MARKS = "/var/lib/relais"
+
+
+def main() -> None:
+    verb, *names = sys.argv[1:]
+    try:
+        {"check": check, "prepare": prepare, "keep": keep, "abandon": abandon}[verb](names)
+    except OSError as error:
+        sys.exit(str(error))
+
+
+# ---- Before the cluster ends ----
+def check(names: list[str]) -> None:
+    """Each message has its remedy in the second line."""
+    present = {os.path.basename(path).removesuffix(".json") for path in glob.glob(f"{SETTINGS}/*.json")}
+    if differing := sorted(present ^ set(names)):
+        where = "cluster" if differing[0] in present else "file"
+        raise Failed(f"Only in the {where}, {differing[0]} has a mirrored volume.\nUse the compose.yaml that runs.")
+    waiting = [volume for volume in map(Volume, names) if not is_copied(volume)]
+    for volume in waiting:
+        refuse_incomplete(volume)
+    # The draft of a run that was cut off is deleted first.
+    refuse_without_room([volume for volume in waiting if not os.path.exists(draft_of(volume))])
+
+
+def refuse_incomplete(volume: Volume) -> None:
+    """After `prepare`, the watcher may be gone. No other node can have gone on: they are in standby, or off."""
+    own, state = load_own(volume), volume.read_state()
+    is_confirmed = os.path.exists(guard_of(volume)) or (state is not None and state["isComplete"])
+    if not is_confirmed or volume.node not in own.record.complete or own.is_doubtful:
+        remedy = f"Wait until relais status shows a complete copy, or type: relais leave --keep {volume.peer}"
+        raise Failed(f"It may lack the newest data of {volume.folder}.\n{remedy}")
+
+
+def refuse_without_room(volumes: list[Volume]) -> None:
+    """Where a volume is not mounted, only the size of its image is known."""
+    if not volumes:
+        return
+    used = (
+        shutil.disk_usage(each.folder).used if each.is_mounted() else os.path.getsize(disks.image_of(each, "data"))
+        for each in volumes
+    )
+    top = os.path.dirname(volumes[0].folder)
+    needed = sum(used) + disks.RESERVE
+    free = shutil.disk_usage(top if os.path.exists(top) else os.path.dirname(top)).free
+    if free < needed:
+        sizes = f"{needed / disks.GIB:.1f} GiB free, and has {free / disks.GIB:.1f} GiB"
+        raise Failed(f"For plain copies of the volumes, {top} needs {sizes}.\nMake room there.")
+
+
+def prepare(names: list[str]) -> None:
+    """After a boot, the unit of the plain server would start a stack on empty folders."""
+    check(names)
+    for volume in map(Volume, names):
+        os.makedirs(os.path.dirname(guard_of(volume)), exist_ok=True)
+        text = f"# Made by relais leave, until it has copied the volume\n[Unit]\nConditionPathExists=!{volume.home}\n"
+        write_file(guard_of(volume), text, mode=0o644)
+    run("systemctl", "daemon-reload")
+
+
+def guard_of(volume: Volume) -> str:
+    return f"{UNITS}/compose-{volume.name}.service.d/relais-volume.conf"
+
+
+# ---- The kept node ----
+def keep(names: list[str]) -> None:
+    for volume in map(Volume, names):
+        unit = f"compose-{volume.name}.service"
+        if not is_copied(volume):
+            refuse_incomplete(volume)
+            if os.path.exists(draft_of(volume)):
+                shutil.rmtree(draft_of(volume))
+            refuse_without_room([volume])
+            # Programs whose writes wait can't be stopped.
+            if drbd_of(volume).is_suspended:
+                mount.release(volume)
+            run("systemctl", "stop", unit)
+            try:
+                end_mirror(volume)
+                copy_image(volume)
+            except OSError as error:
+                raise Failed(f"{error}\n{volume.name} is stopped. Its data are safe in {volume.home}.") from error
+            for mark in copied_marks(volume):
+                write_file(mark, "")
+        if os.path.exists(draft_of(volume)):
+            mount.set_folder_aside(volume)
+            os.rename(draft_of(volume), volume.folder)
+            sync_path(os.path.dirname(volume.folder))
+        end_queue(volume)
+        set_home_aside(volume.name)
+        remove(guard_of(volume))
+        with suppress(OSError):
+            os.rmdir(os.path.dirname(guard_of(volume)))
+        run("systemctl", "daemon-reload")
+        run("systemctl", "start", unit)
+    end_tunnel()
+    # `relais leave` names a stack that gives no page at its end.
+    for name in names:
+        succeeds(f"{PROGRAMS}/stack", "await", name, limit_s=300)
+
+
+def draft_of(volume: Volume) -> str:
+    return f"{os.path.dirname(volume.folder)}/.{volume.name}.leaving"
+
+
+def copied_marks(volume: Volume) -> tuple[str, str]:
+    """The first one outlasts the image. The second one is never that of an earlier image."""
+    return f"{MARKS}/volume-{volume.name}.copied", f"{volume.home}/copied"
+
+
+def is_copied(volume: Volume) -> bool:
+    """The draft is complete, or is the folder already. The stack may have written there since."""
+    of_node, of_image = copied_marks(volume)
+    return os.path.exists(of_image if os.path.exists(volume.home) else of_node)
+
+
+def copy_image(volume: Volume) -> None:
+    """A volume that never had a file system has nothing to copy."""
+    image, source, draft = disks.image_of(volume, "data"), f"{volume.run}/image", draft_of(volume)
+    with open(image, "rb") as file:
+        if not any(file.read(4096)) and not load_own(volume).record.is_in_use:
+            return
+    os.makedirs(source, exist_ok=True)
+    os.makedirs(os.path.dirname(draft), exist_ok=True)
+    run("mount", "-t", "ext4", "-o", "loop,noatime,nodev", image, source)
+    try:
+        # With -a alone, cp does not report attributes that it can't set.
+        run("cp", "-aT", "--preserve=xattr", "--", source, draft)
+    finally:
+        succeeds("umount", "--lazy", source)
+    with suppress(OSError):
+        os.rmdir(f"{draft}/lost+found")
+    run("sync", "--file-system", draft)
+
+
+def end_queue(volume: Volume) -> None:
+    """The end of a stack usually removes these rules of compose/network/commit.py. They would drop its packets."""
+    chain = f"relais-volume-{volume.settings['number']}"
+    lines = run("iptables-save", "-t", "mangle").splitlines()
+    if any(line.startswith(f":{chain} ") for line in lines):
+        jumps = [f"-D{line[2:]}" for line in lines if line.endswith(f" -j {chain}")]
+        for words in (*jumps, f"-F {chain}", f"-X {chain}"):
+            run("iptables", "--wait", "-t", "mangle", *words.split())
+
+
+# ---- Each node ----
+def abandon(names: list[str]) -> None:
+    """An apply that removes a node has ended the mirror there, and deleted its settings."""
+    for name in names:
+        if os.path.exists(f"{SETTINGS}/{name}.json"):
+            end_mirror(Volume(name))
+        set_home_aside(name)
+    end_tunnel()
+
+
+def end_mirror(volume: Volume) -> None:
+    """The watcher does most of it when it stops, but it may not run, and reports no failure."""
+    # The backups may have a snapshot, and a run that was cut off the image itself.
+    succeeds("systemctl", "stop", "relais-offsite.service", "relais-offsite-test.service")
+    succeeds("umount", "--lazy", f"{volume.run}/image")
+    run("systemctl", "disable", "--now", f"relais-volume@{volume.name}.service")
+    if drbd_of(volume).role:
+        mount.release(volume)
+        run("drbdsetup", "down", volume.resource, limit_s=120)
+    disks.detach(volume)
+    remove(configuration_file(volume))
+
+
+def drbd_of(volume: Volume) -> Drbd:
+    """After a boot without the watcher, the kernel has no DRBD."""
+    return read_drbd(volume) if os.path.exists("/sys/module/drbd") else Drbd()
+
+
+def set_home_aside(name: str) -> None:
+    """No later cluster takes it for current, because no volume has a dot in its name."""
+    if os.path.exists(f"{HOME}/{name}"):
+        os.rename(f"{HOME}/{name}", f"{HOME}/{name}.left-{time.strftime('%Y%m%d-%H%M%S')}")
+        sync_path(HOME)
+
+
+def end_tunnel() -> None:
+    succeeds("systemctl", "stop", TUNNEL_UNIT)
+    if os.path.exists(f"/sys/class/net/{TUNNEL}"):
+        run("ip", "link", "delete", TUNNEL)

@@ -1,0 +1,40 @@
+/** After `relais leave`, the kept node has each volume as a plain folder. src/node/relais/volume/dissolve.py does the work. */
+import { type Command, command } from '../../command/command.ts';
+import { sentProgram } from '../../command/node-package.ts';
+import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { mirroredFoldersOf } from '../../config/mirrored-folders.ts';
+import { stacksOf } from '../compose/compose.ts';
+import { leaveCommand, type Standalone } from '../lifecycle.ts';
+import { volumesHome } from './names.ts';
+
+const namesOf = (config: ClusterConfig): readonly string[] => mirroredFoldersOf(config).map(({ name }) => name);
+
+const dissolve = (verb: string, config: ClusterConfig, timeoutMs = 600_000): Command =>
+  leaveCommand(`volumes ${verb}`, command(...sentProgram('volume.dissolve'), verb, ...namesOf(config)), timeoutMs);
+
+const withVolumes = (verb: string, timeoutMs?: number) => (config: ClusterConfig) =>
+  namesOf(config).length === 0 ? [] : [dissolve(verb, config, timeoutMs)];
+
+export const standalone: Standalone = {
+  summary: 'plain folders with the same data. Each stack stops while they are copied',
+  // The applied text does not show which stack has one, so `check` compares the file with the node.
+  parts: () => [],
+  stays: (config) =>
+    mirroredFoldersOf(config).map(
+      ({ name, folder }) => `${folder}, as a plain folder. Its image stays in ${volumesHome}/${name}.left-DATE`,
+    ),
+  check: (config) => (stacksOf(config).length === 0 ? undefined : dissolve('check', config, 60_000)),
+  step: (config) =>
+    namesOf(config).length === 0
+      ? undefined
+      : {
+          id: 'volumes',
+          title: 'note that the copies of the volumes are complete',
+          commands: [dissolve('prepare', config)],
+          noticed: `an error from ${namesOf(config).join(' and ')}, for as long as it takes to copy the volume and to start again`,
+        },
+  // Only the unit of the plain server starts a stack without its volume.
+  afterFiles: withVolumes('keep', 48 * 3_600_000),
+  onOthers: withVolumes('abandon'),
+  onRemoved: withVolumes('abandon'),
+};
