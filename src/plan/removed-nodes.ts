@@ -10,7 +10,7 @@ import { appliedFile, historyFolder, leftMark } from '../facts/last-apply.ts';
 import { attributeOf, elementOf, elementsOf } from '../formats/xml/element.ts';
 import { parseXml } from '../formats/xml/parse-xml.ts';
 import { enginesOf } from '../subjects/database-engines.ts';
-import { inventoryOf } from '../subjects/subject-list.ts';
+import { inventoryOf, standaloneParts } from '../subjects/subject-list.ts';
 import type { Comparison, FoundCluster } from './compare.ts';
 import { corosyncMembers, type Member, ownership } from './corosync-members.ts';
 import type { Change } from './element-kind.ts';
@@ -270,6 +270,7 @@ const forgetRecord = (config: ClusterConfig, name: string): Step => ({
   action: {
     kind: 'run',
     commands: [
+      ...standaloneParts.flatMap(({ onRemoved }) => onRemoved?.(config) ?? []),
       ...inventoryOf(config).secrets.map((each) => script('rm -rf -- "$1"', each.path)),
       script('rm -f -- "$1" && { [ ! -d "$2" ] || : >"$2/$3"; }', appliedFile, historyFolder, leftMark),
     ],

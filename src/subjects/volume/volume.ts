@@ -17,6 +17,7 @@ import type { Kept, Subject } from '../subject.ts';
 import { beforeMove } from './before-move.ts';
 import { volumesFit } from './checks.ts';
 import { volumePackages, volumeProgram, volumesHome, volumeUnit } from './names.ts';
+import { standalone } from './standalone.ts';
 import { status } from './status.ts';
 
 const overruledCopies: Kept = {
@@ -57,7 +58,7 @@ export const volume: Subject = {
       mirroredFoldersOf(config).map(({ name }) => script('exec "$1" recover "$2"', volumeProgram, name)),
   },
   newKeys: 'nothing',
-  standalone: 'ends',
+  standalone,
   status,
 };
 
@@ -137,6 +138,7 @@ const inventoryOf = (config: ClusterConfig): Inventory => {
   const folders = mirroredFoldersOf(config);
   return {
     ...emptyInventory,
+    data: folders.map(({ folder: path, except }) => ({ what: 'the volumes', path, kind: 'mirrored', except })),
     units: assistants(...folders.map(({ name }) => volumeUnit(name))),
     logs: folders.map(({ name }) => ({ of: `${name}:volume`, units: [volumeUnit(name)], identifiers: [], files: [] })),
     parts: folders.map(({ name, service }): Part => {

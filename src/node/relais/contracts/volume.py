@@ -1,6 +1,6 @@
 """Generated from src/contracts/volume.ts, which explains each field."""
 
-from typing import TypedDict
+from typing import NotRequired, TypedDict
 
 
 class SettingsTunnel(TypedDict):
@@ -45,6 +45,7 @@ class State(TypedDict):
     size: float
     free: float | None
     outOfSync: float
+    written: NotRequired[float]
     isHolding: bool
     arbiterError: str
     error: str

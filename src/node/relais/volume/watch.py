@@ -180,6 +180,7 @@ class Watcher:
             "size": drbd.size,
             "free": self.copy.free if is_mounted else None,
             "outOfSync": drbd.out_of_sync,
+            "written": drbd.written,
             "isHolding": is_mounted and is_holding,
             "arbiterError": self.copy.error,
             "error": (self.hold.error if is_mounted else "") or next(iter(self.errors.values()), ""),
