@@ -1,11 +1,11 @@
 /** Restores files that were deleted in a copied folder, from the nodes that keep them. */
 import { command } from '../command/command.ts';
+import { programsFolder } from '../command/node-package.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import { mirroredFoldersOf } from '../config/mirrored-folders.ts';
 import { writtenFolder } from '../config/site-names.ts';
 import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
 import type { Host } from '../hosts/host.ts';
-import { offsiteProgram } from '../subjects/offsite/node-files.ts';
 import { type KeptFile, listDeleted, readDeleted, restoreDeleted } from '../subjects/program-data/deleted-files.ts';
 import { copiedFolders } from '../subjects/uploads/copied-folder.ts';
 import type { ActionEnvironment } from './action-context.ts';
@@ -141,8 +141,8 @@ const onVolume = (config: ClusterConfig, named: string): Diagnostic | undefined 
       config.backups === undefined
         ? 'Restore the files from your own backup.'
         : `Fetch them from the off-site backups. Type on a node:
-  ${offsiteProgram} restic all snapshots --tag kind=volume-${name}
-  ${offsiteProgram} restic all restore ID --include FILENAME --target /var/tmp/old`,
+  ${programsFolder}/offsite restic all snapshots --tag kind=volume-${name}
+  ${programsFolder}/offsite restic all restore ID --include FILENAME --target /var/tmp/old`,
   });
 };
 

@@ -2,7 +2,7 @@
 
 import { allOff, cutLink } from './events/faults.ts';
 import { fire, machineReplaced } from './events/losses.ts';
-import { badDeploy, deploy, leave, move, rebootAlone, rebootByHand } from './events/planned.ts';
+import { badDeploy, deploy, move, rebootAlone, rebootByHand } from './events/planned.ts';
 import * as volume from './events/volume.ts';
 import { siteOnVolume } from './sites/site-on-volume.ts';
 import { tell } from './story.ts';
@@ -23,6 +23,6 @@ tell(siteOnVolume, [
   volume.recovered,
   machineReplaced,
   fire,
-  leave,
+  volume.leftAsFolder,
   rebootAlone,
 ]);

@@ -3,14 +3,11 @@ import type { ActionContext } from '../../actions/action-context.ts';
 import { hostsOnDemand } from '../../actions/open-hosts.ts';
 import { type CommandResult, script, withTimeout } from '../../command/command.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
-import { mirroredFoldersOf } from '../../config/mirrored-folders.ts';
-import { volumesFolder } from '../../config/stack-names.ts';
 import { defineFact, queriesOf, valuesOf } from '../../facts/fact.ts';
 import { osRelease } from '../../facts/machine.ts';
 import { packageStates } from '../../facts/packages.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
 import { type Copies, copies } from '../../subjects/uploads/copies-fact.ts';
-import { isMirroring, volumeStates } from '../../subjects/volume/volume-fact.ts';
 import { type DiskRoom, diskRooms } from '../../work/status/queries/disk.ts';
 
 export interface Machine {
@@ -25,8 +22,6 @@ export interface Machine {
   readonly disks: readonly DiskRoom[];
   /** Folders of `sync:` and `writable:` whose copy has a problem. Absent without an answer about them. */
   readonly uncopied?: readonly string[];
-  /** By the folder of each mirrored volume: whether this node has each write. */
-  readonly mirrors?: Readonly<Record<string, boolean>>;
 }
 
 export interface Updates {
@@ -67,14 +62,7 @@ const knownCopies = defineFact<Copies | undefined>({
   read: (answer) => (answer.exitCode === 0 && answer.stdout.includes('"troubles"') ? copies.read(answer) : undefined),
 });
 
-const facts = {
-  osRelease,
-  packages: packageStates(programs),
-  waitingUpdates,
-  diskRooms,
-  copies: knownCopies,
-  volumeStates,
-};
+const facts = { osRelease, packages: packageStates(programs), waitingUpdates, diskRooms, copies: knownCopies };
 
 export interface Machines {
   /** Those that answered: the page reports the others anyway. */
@@ -88,10 +76,7 @@ export const readMachines = async (config: ClusterConfig, context: ActionContext
   const machines = await Promise.all([...open.hosts.values()].map((host) => askMachine(host, context.signal)));
   return {
     machines: machines.filter((machine) => machine !== undefined),
-    folders: [
-      ...new Set(config.services.flatMap(({ sync = [] }) => sync)),
-      ...mirroredFoldersOf(config).map(({ folder }) => folder),
-    ],
+    folders: [...new Set(config.services.flatMap(({ sync = [] }) => sync))],
   };
 };
 
@@ -106,9 +91,6 @@ const askMachine = async (host: Host, signal: AbortSignal): Promise<Machine | un
 
 export const machineOf = (node: string, answers: readonly CommandResult[]): Machine => {
   const seen = valuesOf(facts, answers);
-  const mirrors = [...(seen.volumeStates ?? [])].map(
-    ([name, state]) => [volumesFolder(name), isMirroring(state)] as const,
-  );
   const installed = [...seen.packages].filter(([, { status }]) => status === 'installed');
   return {
     node,
@@ -119,7 +101,6 @@ export const machineOf = (node: string, answers: readonly CommandResult[]): Mach
     disks: [
       ...new Map(seen.diskRooms.toReversed().map((room) => [`${room.sizeMb} ${room.freeMb}`, room])).values(),
     ].reverse(),
-    ...(mirrors.length > 0 && { mirrors: Object.fromEntries(mirrors) }),
     ...(seen.copies && { uncopied: [...new Set(seen.copies.troubles.flatMap(({ folders }) => folders))] }),
   };
 };

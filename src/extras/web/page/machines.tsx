@@ -97,9 +97,7 @@ const updatesOf = ({ updates }: Machine): Cell => {
   return { text: `${count}${security === 0 ? '' : `, ${security} of them for security`}`, isBad: security > 0 };
 };
 
-const copyOf = ({ uncopied, mirrors = {} }: Machine, folder: string): Cell => {
-  if (folder in mirrors)
-    return mirrors[folder] ? { text: 'mirrored' } : { text: 'not mirrored: see above', isBad: true };
+const copyOf = ({ uncopied }: Machine, folder: string): Cell => {
   if (uncopied === undefined) return { text: 'not known' };
   return uncopied.includes(folder) ? { text: 'not replicated: see above', isBad: true } : { text: 'replicated' };
 };

@@ -8,8 +8,10 @@
   volume recover NAME           for `relais recover`: this node's copy counts, unless a member has a complete one
 """
 
+import os
 import signal
 import sys
+from contextlib import suppress
 
 from relais.system.output import log, report
 from relais.volume import alone, mount
@@ -46,6 +48,9 @@ def main() -> None:
 
 def show_snapshot(volume: Volume, folder: str) -> None:
     """Fails at its end if the snapshot was not valid until then."""
+    # Backups have a low priority, and writes wait while the snapshot is made.
+    with suppress(PermissionError):
+        os.setpriority(os.PRIO_PROCESS, 0, 0)
     for each in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(each, lambda number, _: sys.exit(128 + number))
     with mount.mounted_snapshot(volume, folder):

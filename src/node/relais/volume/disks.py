@@ -3,9 +3,9 @@
 import os
 import shutil
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 
-from relais.system.files import remove, sync_path
+from relais.system.files import read_text, remove, sync_path
 from relais.system.process import Failed, run, succeeds
 from relais.volume.places import Volume
 
@@ -106,30 +106,46 @@ def grow(volume: Volume, size: int) -> None:
 # ---- Snapshots ----
 @contextmanager
 def snapshot(volume: Volume) -> Iterator[str]:
-    """Yields a device with this node's copy as a power cut would leave it now. It can be written. One at a time."""
+    """Yields a device with this node's copy as a power cut would leave it now. It needs the lock `snapshot`."""
     path, changes, name = image_of(volume, "data"), image_of(volume, "changes"), mapped_name(volume, "snapshot")
-    with volume.lock("snapshot"):
+    end_snapshot(volume)
+    try:
+        allocate(changes, max(256 * MIB, os.path.getsize(path) // 8 // MIB * MIB))
+        with volume.lock("table"):
+            loop, sectors = attach_loop(path), mapped_size(volume) // SECTOR
+            table = f"0 {sectors} snapshot {loop} {attach_loop(changes)} N 64"
+            # Writes wait meanwhile. If this process is killed, the watcher resumes them.
+            run("dmsetup", "suspend", volume.resource)
+            try:
+                run("dmsetup", "create", name, "--table", table)
+            finally:
+                run("dmsetup", "resume", volume.resource)
+        yield mapped_device(volume, "snapshot")
+        if "Invalid" in run("dmsetup", "status", name):
+            raise Failed(f"More than an eighth of the volume {volume.name} has changed while it was read.")
+    finally:
         end_snapshot(volume)
-        try:
-            allocate(changes, max(256 * MIB, os.path.getsize(path) // 8 // MIB * MIB))
-            with volume.lock("table"):
-                loop, sectors = attach_loop(path), mapped_size(volume) // SECTOR
-                table = f"0 {sectors} snapshot {loop} {attach_loop(changes)} N 64"
-                # Writes wait meanwhile, so it has to finish also if this process is killed.
-                steps = 'dmsetup suspend "$1" && dmsetup create "$2" --table "$3"; s=$?; dmsetup resume "$1" && exit $s'
-                run("setsid", "--wait", "sh", "-c", steps, "sh", volume.resource, name, table)
-            yield mapped_device(volume, "snapshot")
-            if "Invalid" in run("dmsetup", "status", name):
-                raise Failed(f"More than an eighth of the volume {volume.name} has changed while it was read.")
-        finally:
+
+
+def end_left_snapshot(volume: Volume) -> None:
+    """After its process was killed, or a power cut."""
+    if os.path.exists(image_of(volume, "changes")):
+        with suppress(BlockingIOError), volume.lock("snapshot", waits=False):
             end_snapshot(volume)
 
 
 def end_snapshot(volume: Volume) -> None:
-    """Also one that a killed process has left."""
     changes = image_of(volume, "changes")
     if not os.path.exists(changes):
         return
+    if is_mapped(volume.resource):
+        run("dmsetup", "resume", volume.resource)
+    if folder := read_text(volume.shown_file):
+        succeeds("umount", "--lazy", folder)
+        # This also ends the copies of the mount in other namespaces: mount_namespaces(7).
+        with suppress(OSError):
+            os.rmdir(folder)
+        remove(volume.shown_file)
     if is_mapped(mapped_name(volume, "snapshot")):
         run("dmsetup", "remove", "--retry", mapped_name(volume, "snapshot"))
     detach_loops(changes)

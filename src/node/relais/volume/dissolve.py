@@ -193,7 +193,8 @@ def end_mirror(volume: Volume) -> None:
 
 def drbd_of(volume: Volume) -> Drbd:
     """After a boot without the watcher, the kernel has no DRBD."""
-    return read_drbd(volume) if os.path.exists("/sys/module/drbd") else Drbd()
+    run("modprobe", "drbd")
+    return read_drbd(volume)
 
 
 def set_home_aside(name: str) -> None:

@@ -144,17 +144,15 @@ def set_folder_aside(volume: Volume) -> None:
 @contextmanager
 def mounted_snapshot(volume: Volume, folder: str) -> Iterator[None]:
     """Shows this node's copy as it is now, on either node. Changes in `folder` are discarded."""
-    state = volume.read_state()
-    is_current = state is not None and (state["role"] == "Primary" or state["connection"] == "Connected")
-    if state is None or not state["isComplete"] or not is_current:
-        raise Failed(f"This node may lack the newest data of {volume.folder}.")
-    if volume.is_mounted():
-        sync_path(volume.folder)
-    with disks.snapshot(volume) as device:
-        os.makedirs(folder, mode=0o700, exist_ok=True)
-        try:
+    with volume.lock("snapshot"):
+        state = volume.read_state()
+        is_current = state is not None and (state["role"] == "Primary" or state["connection"] == "Connected")
+        if state is None or not state["isComplete"] or not is_current:
+            raise Failed(f"This node may lack the newest data of {volume.folder}.")
+        if volume.is_mounted():
+            sync_path(volume.folder)
+        with disks.snapshot(volume) as device:
+            os.makedirs(folder, mode=0o700, exist_ok=True)
+            write_file(volume.shown_file, folder, is_durable=False)
             run("mount", "-t", "ext4", "-o", "noatime,nodev", device, folder)
             yield
-        finally:
-            succeeds("umount", "--lazy", folder)
-            os.rmdir(folder)

@@ -26,10 +26,12 @@ class Volume:
         self.resource, self.device = f"relais-{name}", f"/dev/drbd{self.settings['number']}"
         self.home, self.run = f"{HOME}/{name}", f"{VOLUMES}/{name}"
         self.muted, self.state_file = f"{self.run}/muted", f"{self.run}/state"
+        # Has the folder in which a snapshot is mounted.
+        self.shown_file = f"{self.run}/shown"
         os.makedirs(self.run, mode=0o700, exist_ok=True)
 
-    def lock(self, what: str) -> AbstractContextManager[None]:
-        return locked(f"{self.run}/{what}.lock")
+    def lock(self, what: str, *, waits: bool = True) -> AbstractContextManager[None]:
+        return locked(f"{self.run}/{what}.lock", waits=waits)
 
     def is_mounted(self) -> bool:
         """Does not touch the file system, which may be frozen."""

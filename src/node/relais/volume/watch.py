@@ -64,7 +64,7 @@ class Watcher:
     def look(self) -> None:
         """Each part goes on if another one fails."""
         parts: list[Callable[[], None]] = [self.keep_attached, self.follow_members, self.follow_record]
-        for part in [*parts, self.end_suspension, self.keep_size]:
+        for part in [*parts, self.end_suspension, self.keep_size, self.end_left_snapshot]:
             try:
                 part()
                 self.errors.pop(part.__name__, None)
@@ -164,6 +164,9 @@ class Watcher:
             succeeds("drbdadm", "resize", "--assume-clean", *alone, volume.resource, limit_s=120)
         if volume.is_mounted():
             self.copy.keep_room(self.drbd.size)
+
+    def end_left_snapshot(self) -> None:
+        disks.end_left_snapshot(self.volume)
 
     def report(self) -> None:
         volume, drbd, own = self.volume, self.drbd, self.copy.own
