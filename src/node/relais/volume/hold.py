@@ -23,6 +23,8 @@ DROP, ACCEPT = 0, 1
 TYPE_AT, ID_AT = 4, 24
 SO_RCVBUFFORCE, SOL_NETLINK, NETLINK_NO_ENOBUFS = 33, 270, 5
 MOST_PACKETS = 16384
+# Of each ext4 file system.
+ROOT_INODE = 2
 
 
 class Hold:
@@ -66,6 +68,9 @@ class Hold:
             # It is opened each time, because it has to be unmounted in a move.
             folder = os.open(self.volume.folder, os.O_RDONLY | os.O_DIRECTORY)
             try:
+                # Containers keep their own mount if somebody unmounts this one.
+                if os.fstat(folder).st_ino != ROOT_INODE:
+                    raise OSError(errno.ENOENT, "it is not mounted")
                 os.fsync(folder)
             finally:
                 os.close(folder)
