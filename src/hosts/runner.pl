@@ -264,7 +264,7 @@ while (1) {
         my $gone = !$j->{out} && !$j->{err};
         $j->{quiet} ||= $now if $gone;
         my $cap = $gone && $now - $j->{quiet} < 0.05 ? 0.001 : 0.1;
-        for my $left ($cap, map { $_ > $now ? $_ - $now : 0 } grep { defined } $j->{deadline}, $j->{kill}) {
+        for my $left ($cap, map { $_ > $now ? $_ - $now : 0 } $j->{kill} // $j->{deadline}) {
             $wait = $left if $left < $wait;
         }
     }

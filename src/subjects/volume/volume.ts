@@ -99,6 +99,14 @@ OOMScoreAdjust=-1000
 WantedBy=multi-user.target
 `;
 
+/** For relais-ports.service. DRBD's own password would not do: drbdadm passes it on a command line. */
+const tunnelRules = `# Made by relais: no account and no container can pose as the other node's DRBD.
+add chain inet relais_ports to_tunnel { type filter hook output priority 10; }
+add rule inet relais_ports to_tunnel ip daddr ${tunnelEnd(0)}/30 meta skuid != 0 reject
+add chain inet relais_ports into_tunnel { type filter hook prerouting priority 10; }
+add rule inet relais_ports into_tunnel ip daddr ${tunnelEnd(0)}/30 iifname != { lo, relais1 } drop
+`;
+
 const elementsOf = (config: ClusterConfig, node: NodeConfig): readonly Element[] => {
   const [folders, other, end] = [mirroredFoldersOf(config), otherThan(config, node), endOf(config, node)];
   const [first] = folders;
@@ -109,6 +117,7 @@ const elementsOf = (config: ClusterConfig, node: NodeConfig): readonly Element[]
   return [
     ...programFiles(config, node, { volume: entryPoint('volume.commands') }),
     file(`/etc/systemd/system/${volumeUnit('')}`, unitText),
+    file('/etc/relais/ports/volumes.nft', tunnelRules),
     ...folders.flatMap(({ name, folder, service, place: origin }): readonly Element[] => {
       const settings: VolumeSettings = {
         ...{ node: node.name, peer: other.name, folder, address: service.address.ip, number: volumeNumber(name) },

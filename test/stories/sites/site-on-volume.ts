@@ -36,6 +36,8 @@ export const siteOnVolume: Site = {
   services: [probes],
   writeEveryMs: 400,
   isCheckedAtRest: true,
+  // In a lab without CAP_SYS_RESOURCE: docs/lab.md
+  mayReport: ({ message }) => message.includes('Permission denied to resize filesystem'),
   work: [oneHolder, containersOfSite, containersOnce],
   files: ({ web1, web2, arbiter, addresses }, version) => ({
     'relais.yaml': `cluster: story-volume

@@ -167,9 +167,11 @@ class Copy:
     def keep_room(self, size: int) -> None:
         """While it is mounted. `size` is that of DRBD's device."""
         folder = self.volume.folder
-        if size != self.filled_size:
-            run("resize2fs", run("findmnt", "--noheadings", "--output=SOURCE", "--mountpoint", folder).split()[0])
-            self.filled_size = size
+        try:
+            if size != self.filled_size:
+                run("resize2fs", run("findmnt", "--noheadings", "--output=SOURCE", "--mountpoint", folder).split()[0])
+                self.filled_size = size
+        finally:
+            self.free = shutil.disk_usage(folder).free // disks.MIB * disks.MIB
         found = os.statvfs(folder)
-        self.free = shutil.disk_usage(folder).free // disks.MIB * disks.MIB
         self.wanted_size = rule.wanted_size(size, min(self.free, size * found.f_ffree // found.f_files))

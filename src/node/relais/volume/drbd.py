@@ -8,7 +8,7 @@ from relais.system.files import read_text, write_file
 from relais.system.locks import locked
 from relais.system.paths import PROGRAMS, VOLUMES
 from relais.system.process import run
-from relais.system.wireguard import MTU, configuration, derive_key, make_interface, read_node_key
+from relais.system.wireguard import MTU, configuration, make_interface, read_node_key
 from relais.volume.disks import mapped_device
 from relais.volume.places import Volume
 
@@ -87,7 +87,7 @@ def configuration_file(volume: Volume) -> str:
 
 
 def configure(volume: Volume) -> bool:
-    """Returns whether the file has changed. It has a secret, because each account of a node can reach the tunnel."""
+    """Returns whether the file has changed."""
     number, (own, other) = volume.settings["number"], volume.settings["tunnel"]["ends"]
     text = f"""# Made by relais: see docs/volumes.md
 resource {volume.resource} {{
@@ -100,7 +100,7 @@ resource {volume.resource} {{
     c-plan-ahead 10; c-fill-target 4M; c-min-rate 4M; c-max-rate 400M;
   }}
   net {{
-    protocol C; cram-hmac-alg sha256; shared-secret "{derive_key(read_node_key(), volume.resource)}";
+    protocol C;
     # Corosync notices a lost node first. These limits are for a broken tunnel, and a disk that hangs.
     timeout 40; ko-count 2; ping-int 5; ping-timeout 30; connect-int 5;
     csums-alg sha256; verify-alg sha256; max-buffers 8000;
@@ -111,7 +111,7 @@ resource {volume.resource} {{
 """
     if text == read_text(configuration_file(volume)):
         return False
-    write_file(configuration_file(volume), text, mode=0o600)
+    write_file(configuration_file(volume), text, mode=0o644)
     return True
 
 
