@@ -2,7 +2,7 @@
 
 export const volumeProgram = '/usr/local/lib/relais/volume';
 
-export const volumeUnit = (name: string): string => `relais-volume@${name}.service`;
+export const volumeUnit = (name: string): string => `relais-volume-${name}.service`;
 
 /** Has a folder for each volume, with its image. */
 export const volumesHome = '/var/lib/relais-volumes';

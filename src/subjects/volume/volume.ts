@@ -75,9 +75,9 @@ const otherThan = ({ nodes }: ClusterConfig, node: NodeConfig): NodeConfig =>
   nodes.find(({ name }) => name !== node.name) ?? node;
 
 /** It stops after Pacemaker, which has released the volume by then. */
-const unitText = `# Made by relais: see docs/volumes.md
+const unitText = (name: string): string => `# Made by relais: see docs/volumes.md
 [Unit]
-Description=Mirrors the volume %i, and holds answers until their writes are on both nodes
+Description=Mirrors the volume ${name}, and holds answers until their writes are on both nodes
 After=network-online.target corosync.service
 Wants=network-online.target
 Before=pacemaker.service
@@ -85,7 +85,7 @@ RequiresMountsFor=${volumesHome}
 StartLimitIntervalSec=0
 
 [Service]
-ExecStart=${volumeProgram} watch %i
+ExecStart=${volumeProgram} watch ${name}
 KillMode=mixed
 Restart=always
 RestartSec=0.2
@@ -116,7 +116,6 @@ const elementsOf = (config: ClusterConfig, node: NodeConfig): readonly Element[]
   };
   return [
     ...programFiles(config, node, { volume: entryPoint('volume.commands') }),
-    file(`/etc/systemd/system/${volumeUnit('')}`, unitText),
     file('/etc/relais/ports/volumes.nft', tunnelRules),
     ...folders.flatMap(({ name, folder, service, place: origin }): readonly Element[] => {
       const settings: VolumeSettings = {
@@ -128,6 +127,7 @@ const elementsOf = (config: ClusterConfig, node: NodeConfig): readonly Element[]
       };
       return [
         file(`/etc/relais/volumes/${name}.json`, `${JSON.stringify(settings, undefined, 2)}\n`, origin),
+        file(`/etc/systemd/system/${volumeUnit(name)}`, unitText(name), origin),
         { kind: 'unit', node: node.name, unit: volumeUnit(name), enabled: true, active: true, origin },
       ];
     }),

@@ -65,7 +65,7 @@ def recover(volume: Volume) -> None:
     until = time.monotonic() + 20
     while load_own(volume).recovered != number:
         if time.monotonic() > until:
-            raise Failed(f"relais-volume@{volume.name}.service does not work.")
+            raise Failed(f"relais-volume-{volume.name}.service does not work.")
         time.sleep(0.1)
     if drbd.disk == "Outdated":
         with volume.lock("mount"):

@@ -183,7 +183,7 @@ def end_mirror(volume: Volume) -> None:
     # The backups may have a snapshot, and a run that was cut off the image itself.
     succeeds("systemctl", "stop", "relais-offsite.service", "relais-offsite-test.service")
     succeeds("umount", "--lazy", f"{volume.run}/image")
-    run("systemctl", "disable", "--now", f"relais-volume@{volume.name}.service")
+    run("systemctl", "disable", "--now", f"relais-volume-{volume.name}.service")
     if drbd_of(volume).role:
         mount.release(volume)
         run("drbdsetup", "down", volume.resource, limit_s=120)

@@ -12,7 +12,7 @@ from relais.system.wireguard import MTU, configuration, make_interface, read_nod
 from relais.volume.disks import mapped_device
 from relais.volume.places import Volume
 
-TUNNEL, TUNNEL_UNIT = "relais1", "relais-volume-tunnel.service"
+TUNNEL, TUNNEL_UNIT = "relais1", "relais-tunnel-volumes.service"
 # drbdsetup(8) ends with it for a resource that does not exist.
 NO_RESOURCE = 10
 

@@ -202,7 +202,7 @@ class Watcher:
     def stop(self) -> None:
         """At a shutdown, or when an apply has removed the volume. A restart of this unit leaves a mount alone."""
         volume = self.volume
-        is_wanted = succeeds("systemctl", "--quiet", "is-enabled", f"relais-volume@{volume.name}.service")
+        is_wanted = succeeds("systemctl", "--quiet", "is-enabled", f"relais-volume-{volume.name}.service")
         if volume.is_mounted() and is_wanted and find_present([volume.settings["address"]]):
             return
         self.publish(is_complete=False)
