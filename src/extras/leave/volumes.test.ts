@@ -66,7 +66,7 @@ it('is guarded before the plain unit is written, and copied before the other nod
     ...['one leave: volumes prepare', 'one leave: hand-on', 'one leave: volumes keep', 'one leave: alone'],
     'two leave: volumes abandon',
   ]);
-  expect('relais-volume-.service').toMatch(ownName);
+  expect('relais-volume-app.service').toMatch(ownName);
 });
 
 it('stops a leave with the reason and the remedy of the kept node', async () => {

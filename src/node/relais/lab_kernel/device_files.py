@@ -103,6 +103,9 @@ class DeviceFiles:
             return struct.pack("=IIIIHHIIH34x", 7, 31, 0, flags, 64, 48, MAX_BYTES, 1, MAX_BYTES // 4096)
         if request.opcode == LOOKUP:
             name = os.fsdecode(request.body.rstrip(b"\0")).replace("!", "/")
+            # Programs look for their files on each mount, also before the guest has booted.
+            if not name.startswith(("drbd", "mapper/")):
+                raise FileNotFoundError(errno.ENOENT, name)
             if name not in self.names:
                 self.names.append(name)
             node = self.names.index(name)
