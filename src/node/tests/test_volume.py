@@ -50,7 +50,7 @@ class Model:
         """DRBD's handler, for a promotion or for suspended writes."""
         stored, view = Stored(self.record, self.revision, 0), self.views[node]
         yield
-        record = rule.going_alone(node, stored, Own(stored.record), view)
+        record = rule.going_alone(node, stored, Own(stored.record), is_serving=view.is_primary())
         if record and self.replace(stored, record) and self.views[node] is view:
             assert self.data[node] >= self.acknowledged, "a node goes on without an acknowledged write"
             self.change(node, role="Primary", peer_disk="Outdated", is_suspended=False)
@@ -106,15 +106,16 @@ class Rules(unittest.TestCase):
         with mock.patch.object(rule, "complete_copies", by_view), self.assertRaises(AssertionError):
             run_models()
 
-    def test_only_a_primary_goes_on_when_the_arbiter_has_lost_the_record(self):
+    def test_only_the_serving_node_goes_on_when_the_arbiter_has_lost_the_record(self):
         own, stored = Own(Record(5, frozenset(OTHER))), Stored(Record(), 0, 0)
-        self.assertIsNone(rule.going_alone("a", stored, own, Drbd(role="Secondary")))
-        self.assertEqual(rule.going_alone("a", stored, own, Drbd(role="Primary")).complete, {"a"})
+        self.assertIsNone(rule.going_alone("a", stored, own, is_serving=False))
+        self.assertEqual(rule.going_alone("a", stored, own, is_serving=True).complete, {"a"})
 
     def test_a_copy_from_a_snapshot_does_not_go_on(self):
         record = Record(5, frozenset(OTHER))
-        self.assertIsNone(rule.going_alone("a", Stored(record, 1, 8), Own(record, generation=7), Drbd()))
-        self.assertIsNone(rule.going_alone("a", Stored(record, 1, 8), Own(record, 8, is_doubtful=True), Drbd()))
+        self.assertIsNone(rule.going_alone("a", Stored(record, 1, 8), Own(record, generation=7), is_serving=True))
+        doubtful = Own(record, 8, is_doubtful=True)
+        self.assertIsNone(rule.going_alone("a", Stored(record, 1, 8), doubtful, is_serving=True))
 
     def test_answers_wait_until_a_failed_disk_is_out_of_the_record(self):
         both, drbd = Record(5, frozenset(OTHER)), Model.connected("Primary", "UpToDate", "Diskless")

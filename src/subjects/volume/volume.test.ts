@@ -88,7 +88,7 @@ describe('relais status', () => {
       'a copy that catches up',
       active,
       { ...older, outOfSync: 2 ** 29 },
-      'warning volume-incomplete web2 .*gets 0.5 GiB',
+      'warning volume-incomplete web2 .*gets 512 MiB',
     ],
     [
       'a closed tunnel',

@@ -26,7 +26,8 @@ export const firstApplyOnVolume: StoryEvent = {
     writeVersion(scene, '1');
     await on('web1', makeImages);
     for (const node of scene.nodes) if (mongodbFolder) await addMongodb(scene, node, mongodbFolder);
-    expect(await readAll(...apply)).toContain('uploads: on the mirrored volume');
+    expect(await readAll('plan')).toContain('uploads: on the mirrored volume');
+    await readAll(...apply);
     await quickenStore(scene, `/var/lib/relais-store/clusters/${scene.site.name}`);
     const { active, spare } = await scene.roles();
     expect(await on(active, 'findmnt -no OPTIONS "$1"', folder)).toContain('data=journal');
@@ -72,7 +73,8 @@ export const powerCutsOnVolume: StoryEvent = {
 /** The spare misses some writes, and then it is the only node. @returns when it lost its power */
 const leaveOlderCopy = async (scene: Scene, active: string, spare: string): Promise<number> => {
   const sinceMs = Date.now();
-  await scene.unnoticed(() => scene.failNow([spare], () => scene.inLab('power', 'off', spare)));
+  await scene.fail([spare], () => scene.inLab('power', 'off', spare));
+  await scene.untilStored(2);
   reportGap(scene, 'power cut of the spare', sinceMs);
   await scene.fail([active], () => scene.inLab('power', 'off', active));
   await scene.powerOn(spare);

@@ -1,5 +1,6 @@
 """A node goes on without the other one."""
 
+import os
 import time
 from contextlib import closing, suppress
 
@@ -26,6 +27,8 @@ def read_members() -> tuple[bool, bool]:
 def go_alone(volume: Volume) -> None:
     """Takes the other node out of the record. Raises Failed if this node must not go on."""
     began, loss_s, arbiter = time.monotonic(), volume.settings["lossMs"] / 1000, Arbiter(volume)
+    # DRBD must not be asked here: that would wait for each command that waits for this handler.
+    is_serving = volume.is_mounted() and not os.path.exists(volume.muted)
     why = "This node has no quorum."
     while (waited_s := time.monotonic() - began) < loss_s + PATIENCE_S:
         if read_text(volume.muted) == RELEASED:
@@ -35,7 +38,7 @@ def go_alone(volume: Volume) -> None:
         if has_quorum and (not has_peer or waited_s > loss_s):
             try:
                 stored = arbiter.read()
-                record = going_alone(volume.node, stored, load_own(volume), read_drbd(volume))
+                record = going_alone(volume.node, stored, load_own(volume), is_serving=is_serving)
                 # Also if it is the same: a change that began while both were connected has to fail.
                 if record and arbiter.replace(stored, record):
                     return

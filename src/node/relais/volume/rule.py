@@ -22,13 +22,13 @@ def is_lost_by_arbiter(stored: Stored, own: Own) -> bool:
     return stored.record.number < own.record.number or stored.record.number == 0
 
 
-def going_alone(node: str, stored: Stored, own: Own, drbd: Drbd) -> Record | None:
+def going_alone(node: str, stored: Stored, own: Own, *, is_serving: bool) -> Record | None:
     """Returns the record with which this node goes on alone, or None if it must not.
 
-    Without the arbiter's record, only a running primary knows that the other node has not gone on.
+    Without the arbiter's record, only a node that serves knows that the other node has not gone on.
     """
     record = newest(stored, own)
-    is_known = drbd.is_primary() or not is_lost_by_arbiter(stored, own)
+    is_known = is_serving or not is_lost_by_arbiter(stored, own)
     is_whole = not own.is_doubtful and stored.generation <= own.generation
     return record._replace(complete=frozenset([node])) if node in record.complete and is_known and is_whole else None
 

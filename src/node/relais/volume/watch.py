@@ -123,7 +123,9 @@ class Watcher:
         if self.drbd.disk and self.copy.follow(self.drbd):
             self.refresh()
         if self.drbd.disk and self.drbd.connection in ("", "StandAlone") and not self.is_muted():
-            self.copy.connect(self.drbd)
+            # DRBD would make it wait until a promotion has ended, and answer nobody meanwhile.
+            with suppress(BlockingIOError), self.volume.lock("mount", waits=False):
+                self.copy.connect(self.drbd)
         if self.copy.own.record.is_in_use and self.drbd.peer_role == "Primary":
             mount.set_folder_aside(self.volume)
 
