@@ -74,11 +74,11 @@ const endOf = ({ nodes }: ClusterConfig, { name }: NodeConfig): number =>
 const otherThan = ({ nodes }: ClusterConfig, node: NodeConfig): NodeConfig =>
   nodes.find(({ name }) => name !== node.name) ?? node;
 
-/** It stops after Pacemaker, which has released the volume by then. */
+/** It stops after Pacemaker, which has released the volume by then, and before the tunnel, through which it takes leave. */
 const unitText = (name: string): string => `# Made by relais: see docs/volumes.md
 [Unit]
 Description=Mirrors the volume ${name}, and holds answers until their writes are on both nodes
-After=network-online.target corosync.service
+After=network-online.target corosync.service relais-tunnel-volumes.service
 Wants=network-online.target
 Before=pacemaker.service
 RequiresMountsFor=${volumesHome}

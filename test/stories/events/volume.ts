@@ -50,7 +50,7 @@ const expectAllOn = async (scene: Scene, survivor: string): Promise<void> => {
 const reportGap = ({ visitors, site }: Scene, title: string, sinceMs: number): void => {
   const writes = visitors.flatMap((each, at) => (site.services[at] ?? []).flatMap((probe) => each.writes(probe)));
   const times = writes.flatMap(({ acknowledged }) => acknowledged?.atMs ?? []).toSorted((a, b) => a - b);
-  const gapMs = Math.max(...times.map((atMs, at) => (atMs < sinceMs ? 0 : atMs - (times[at - 1] ?? atMs))));
+  const gapMs = Math.max(...times.map((atMs, at) => atMs - Math.max(sinceMs, times[at - 1] ?? atMs)));
   process.stdout.write(`  ${title}: no write for ${gapMs} ms; ${times.length} acknowledged so far\n`);
 };
 

@@ -102,7 +102,7 @@ resource {volume.resource} {{
   net {{
     protocol C;
     # Corosync notices a lost node first. These limits are for a broken tunnel, and a disk that hangs.
-    timeout 40; ko-count 2; ping-int 5; ping-timeout 30; connect-int 5;
+    timeout 40; ko-count 2; ping-int 5; ping-timeout 30; connect-int 5; socket-check-timeout 5;
     csums-alg sha256; verify-alg sha256; max-buffers 8000;
   }}
   on {os.uname().nodename} {{ address {own}:{number}; }}
