@@ -18,6 +18,7 @@ tell(siteOnVolume, [
   badDeploy,
   deploy,
   volume.spareFromSnapshot,
+  volume.diskErrors,
   volume.newTunnelKey,
   volume.recovered,
   machineReplaced,

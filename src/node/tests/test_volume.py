@@ -118,10 +118,12 @@ class Rules(unittest.TestCase):
         self.assertIsNone(rule.going_alone("a", Stored(record, 1, 8), doubtful, is_serving=True))
 
     def test_answers_wait_until_a_failed_disk_is_out_of_the_record(self):
-        both, drbd = Record(5, frozenset(OTHER)), Model.connected("Primary", "UpToDate", "Diskless")
-        self.assertFalse(rule.may_answer("b", both, drbd))
-        alone = both._replace(complete=rule.complete_copies("a", "b", both, drbd))
-        self.assertEqual((alone.complete, rule.may_answer("b", alone, drbd)), ({"a"}, True))
+        both = Record(5, frozenset(OTHER))
+        for disks, left in ((("UpToDate", "Diskless"), "a"), (("Failed", "UpToDate"), "b")):
+            drbd = Model.connected("Primary", *disks)
+            self.assertFalse(rule.may_answer("a", "b", both, drbd))
+            alone = both._replace(complete=rule.complete_copies("a", "b", both, drbd))
+            self.assertEqual((alone.complete, rule.may_answer("a", "b", alone, drbd)), ({left}, True))
 
     def test_a_volume_grows_long_before_it_is_full(self):
         sizes = [(2, 1.5), (2, 0.9), (100, 26), (100, 24), (3072, 1)]

@@ -122,6 +122,24 @@ export const spareFromSnapshot: StoryEvent = {
   },
 };
 
+/** The device mapper gives an error for each block of one node's copy, until that node has booted again. */
+export const diskErrors: StoryEvent = {
+  name: 'disk errors',
+  happen: async (scene) => {
+    const fail = 'dmsetup load "$1" --table "0 $(dmsetup table "$1" | cut -d " " -f 2) error" && dmsetup resume "$1"';
+    const { active, spare } = await scene.roles();
+    for (const [broken = '', whole = ''] of [[spare, active], [active, spare]]) {
+      await lookUntil(async () => expect((await scene.admin.status()).verdict).toBe('green'), limitMs);
+      await scene.admin.on(broken, fail, 'relais-app');
+      await scene.admin.remedyFor(`${broken} has given up its copy`);
+      await lookUntil(async () => expect((await scene.roles()).active).toBe(whole), limitMs);
+      await scene.untilStored(3);
+      await expectAllOn(scene, whole);
+      await scene.failNow([broken], () => scene.inLab('power', 'cycle', broken));
+    }
+  },
+};
+
 export const growth: StoryEvent = {
   name: 'growth',
   isPlanned: true,

@@ -13,6 +13,8 @@ mkdir -p /run/lock /run/lib /dev/mapper
 echo "$host_name" >/proc/sys/kernel/hostname
 echo "$first_port $last_port" >/proc/sys/net/ipv4/ip_local_port_range
 echo >/proc/sys/kernel/hotplug
+# The network driver takes its buffers in bursts, and receives nothing ever again if it finds no free page.
+echo 65536 >/proc/sys/vm/min_free_kbytes
 
 # vec0 leads to the host's daemon, and vec1 to the other nodes. It would lose its route with its last address.
 ip -batch - <<END

@@ -10,7 +10,7 @@ from relais.system.quorum import Quorum
 from relais.volume.drbd import drbdadm, read_drbd
 from relais.volume.places import RELEASED, Volume
 from relais.volume.record import Arbiter, load_own
-from relais.volume.rule import going_alone, newest
+from relais.volume.rule import FAILED, going_alone, newest
 
 # Corosync may wait 4 s for the arbiter's vote. DRBD accepts no other command while it waits for this program.
 PATIENCE_S = 8
@@ -33,6 +33,8 @@ def go_alone(volume: Volume) -> None:
     while (waited_s := time.monotonic() - began) < loss_s + PATIENCE_S:
         if read_text(volume.muted) == RELEASED:
             raise Failed("This node has given up the volume.")
+        if (state := volume.read_state()) and state["disk"] in FAILED:
+            raise Failed("The disk of this node has failed.")
         has_quorum, has_peer = read_members()
         # If Corosync gave the quorum to the other node afterwards, neither could serve.
         if has_quorum and (not has_peer or waited_s > loss_s):

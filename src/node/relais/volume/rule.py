@@ -10,7 +10,7 @@ from relais.volume.disks import GIB, LARGEST_SIZE, MIB
 from relais.volume.drbd import Drbd
 from relais.volume.record import Own, Record, Stored
 
-UP_TO_DATE = "UpToDate"
+UP_TO_DATE, FAILED = "UpToDate", ("Failed", "Diskless")
 
 
 def newest(stored: Stored, own: Own) -> Record:
@@ -58,9 +58,10 @@ def is_complete(node: str, own: Own, drbd: Drbd) -> bool:
     return node in own.record.complete and not own.is_doubtful and drbd.disk in (UP_TO_DATE, "Consistent")
 
 
-def may_answer(peer: str, record: Record, drbd: Drbd) -> bool:
-    """DRBD acknowledges writes that the other node's failed disk lacks, and can't note that on this disk."""
-    return drbd.peer_disk not in ("Failed", "Diskless") or peer not in record.complete
+def may_answer(node: str, peer: str, record: Record, drbd: Drbd) -> bool:
+    """DRBD acknowledges writes that a failed disk lacks. That copy looks current after a reboot."""
+    disks = {node: drbd.disk, peer: drbd.peer_disk}
+    return not any(disks.get(name) in FAILED for name in record.complete)
 
 
 def wanted_size(size: int, free: int) -> int:

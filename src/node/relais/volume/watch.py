@@ -76,7 +76,7 @@ class Watcher:
 
     def refresh(self) -> None:
         self.drbd = read_drbd(self.volume)
-        may_answer = rule.may_answer(self.volume.peer, self.copy.own.record, self.drbd)
+        may_answer = rule.may_answer(self.volume.node, self.volume.peer, self.copy.own.record, self.drbd)
         (self.hold.may_answer.set if may_answer else self.hold.may_answer.clear)()
 
     def lasts(self, name: str, *, holds: bool) -> float:
