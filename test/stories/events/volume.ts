@@ -169,7 +169,7 @@ export const newTunnelKey: StoryEvent = {
   name: 'new keys',
   isPlanned: true,
   happen: async (scene) => {
-    const keyOf = (): Promise<string> => scene.admin.on('web1', 'wg show relais1 public-key');
+    const keyOf = (): Promise<string> => scene.admin.on('web1', 'wg show relais1 preshared-keys | sha256sum');
     const before = await keyOf();
     await scene.unnoticed(() => scene.admin.relais('rotate-key', '--output', 'plain'));
     expect(await keyOf()).not.toBe(before);

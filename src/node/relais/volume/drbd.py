@@ -8,9 +8,10 @@ from relais.system.files import read_text, write_file
 from relais.system.locks import locked
 from relais.system.paths import PROGRAMS, VOLUMES
 from relais.system.process import run
-from relais.system.wireguard import MTU, configuration, make_interface, read_node_key
+from relais.system.wireguard import MTU, configuration, derive_key, make_interface, read_node_key
 from relais.volume.disks import mapped_device
 from relais.volume.places import Volume
+from relais.volume.record import read_cluster_id
 
 TUNNEL, TUNNEL_UNIT = "relais1", "relais-tunnel-volumes.service"
 # drbdsetup(8) ends with it for a resource that does not exist.
@@ -125,7 +126,9 @@ def keep_tunnel(volume: Volume) -> None:
     with locked(f"{VOLUMES}/.tunnel.lock"):
         if not os.path.exists(f"/sys/class/net/{TUNNEL}"):
             make_interface(TUNNEL, TUNNEL_UNIT)
-        text = configuration(read_node_key(), "volumes", tunnel["end"], tunnel["other"], tunnel["port"])
+        text = configuration(read_cluster_id(volume), "volumes", tunnel["end"], tunnel["other"], tunnel["port"])
+        # A new private key would end the session until the other node has one, too. A new preshared key does not.
+        text += f"PresharedKey = {derive_key(read_node_key(), 'volumes')}\n"
         run("wg", "syncconf", TUNNEL, "/dev/stdin", stdin=text, limit_s=20)
         if not has_tunnel(volume):
             run("ip", "address", "flush", "dev", TUNNEL)

@@ -11,6 +11,7 @@ from typing import NamedTuple
 from relais.clients.etcd import Etcd
 from relais.contracts.volume import RecordJson
 from relais.system.files import read_json, read_text, write_file
+from relais.system.process import Failed
 from relais.volume.places import Volume
 
 
@@ -62,7 +63,10 @@ class Own(NamedTuple):
 
 def read_cluster_id(volume: Volume) -> str:
     """A cluster that is set up again has a new one, so the record of the former one does not count."""
-    return read_text(f"{volume.settings['keys']}/id").strip()
+    path = f"{volume.settings['keys']}/id"
+    if not (found := read_text(path).strip()):
+        raise Failed(f"{path} is missing")
+    return found
 
 
 class Arbiter:
