@@ -100,7 +100,7 @@ export const recovered: StoryEvent = {
     const { active, spare } = await scene.roles();
     const sinceMs = await leaveOlderCopy(scene, active, spare);
     for (const visitors of scene.visitors) visitors.noteLoss(sinceMs);
-    await scene.admin.relais('recover', '--yes');
+    await scene.admin.relais('recover', '--off', active);
     await untilTakenOver(scene, active);
     await scene.powerOn(active);
     const remedy = await scene.admin.remedyFor('from before relais recover');
