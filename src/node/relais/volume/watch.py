@@ -163,7 +163,7 @@ class Watcher:
             return
         if self.drbd.size < size:
             alone = [] if self.drbd.is_connected() else ["--assume-peer-has-space"]
-            succeeds("drbdadm", "resize", "--assume-clean", *alone, volume.resource, limit_s=120)
+            run("drbdsetup", "resize", str(volume.settings["number"]), "--assume-clean", *alone, limit_s=120)
         if volume.is_mounted():
             self.copy.keep_room(self.drbd.size)
 
