@@ -17,8 +17,8 @@ const withVolumes = (verb: string, timeoutMs?: number) => (config: ClusterConfig
 
 export const standalone: Standalone = {
   summary: 'plain folders with the same data. Each stack stops while they are copied',
-  // The applied text does not show which stack has one, so `check` compares the file with the node.
-  parts: () => [],
+  // The applied text does not show which stack has one. So these are the words of `sync:`, and `check` asks the node.
+  parts: (config) => mirroredFoldersOf(config).map(({ folder }) => `the copies of ${folder}`),
   stays: (config) =>
     mirroredFoldersOf(config).map(
       ({ name, folder }) => `${folder}, as a plain folder. Its image stays in ${volumesHome}/${name}.left-DATE`,
