@@ -57,7 +57,7 @@ const spareFailsUnseen: Trial = async (volume) => {
     await spare.run('break_device data0');
     states.push((await primary.run(writeAndLook)).replace(/oos:[1-9]/, 'oos above 0'));
     await waitForState(primary, 0, 'Diskless');
-    await spare.run('load_linear 0; drbdadm attach r0');
+    await spare.run('load_usual_table 0; drbdadm attach r0');
     await waitForState(primary, 0, healthy);
   }
   for (const [state, some] of Map.groupBy(states, (each) => each)) note(state, some.length);

@@ -87,7 +87,7 @@ const measureFiles = async ({ primary, spare }: Volume, title: string): Promise<
   return allocatedMb;
 };
 
-/** Discards are turned off on the loop devices of these nodes. */
+/** Discards are turned off on these nodes. */
 const trim = async (volume: Volume, roles: readonly ('primary' | 'spare')[]): Promise<readonly number[]> => {
   for (const role of roles) await volume[role].run('touch /run/no-discard');
   await createVolume(volume);
@@ -115,7 +115,20 @@ const discardOff: Trial = async (volume) => {
   // On a device, a hole is a request to write zeroes that may free the blocks.
   await volume.primary.run('umount /media/0; fallocate --punch-hole -o 400M -l 50M /dev/drbd0');
   assert((await measureFiles(volume, 'after writing zeroes')).every((size) => size >= volume.sizeMb));
-  await attempt(volume.primary, 'dmesg | grep -m 1 "not supported"');
+  await verify(volume);
+};
+
+/** The steps of src/node/relais/volume/, while a program writes. */
+const growth: Trial = async (volume) => {
+  const { primary, spare, sizeMb } = volume;
+  for (const node of [primary, spare]) await node.run('touch /run/no-discard');
+  await startWriting(volume);
+  const grow = `fallocate -l ${sizeMb + 200}M /srv/0/data.img; losetup --set-capacity /run/data0; load_usual_table 0`;
+  for (const node of [primary, spare]) await node.run(grow);
+  await primary.run('drbdsetup resize 0 --assume-clean; resize2fs /dev/drbd0; wait_for_lazy_init');
+  assert(Number(await primary.run('df -BM --output=size /media/0 | tr -dc 0-9')) > sizeMb + 100);
+  assert((await stopWriting(primary)).every(({ isAcknowledged }) => isAcknowledged));
+  assert((await measureFiles(volume, 'afterwards')).every((size) => size >= sizeMb + 200));
   await verify(volume);
 };
 
@@ -125,6 +138,7 @@ export const diskSpace: Readonly<Record<string, Trial>> = {
   'disk-full-without-reserve': diskFullWithoutReserve,
   'disk-full-with-discard': diskFullWithDiscard,
   'cow-full': cowFull,
+  growth,
   discard,
   'discard-off-on-spare': discardOffOnSpare,
   'discard-off': discardOff,

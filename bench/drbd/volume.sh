@@ -14,8 +14,7 @@ attach_loop() { losetup --find --show --direct-io=on --sector-size 4096 "$1"; }
 # Parameters: volume, the two nodes, further options for `net` and for `disk`.
 configure() {
   for file in data meta; do ln -s "$(attach_loop "/srv/$1/$file.img")" "/run/$file$1"; done
-  [ ! -e /run/no-discard ] || echo 0 >"/sys/block/$(basename "$(readlink "/run/data$1")")/queue/discard_max_bytes"
-  dmsetup create "data$1" --table "0 $(sectors "$1") linear $(readlink "/run/data$1") 0"
+  dmsetup create "data$1" --table "$(usual_table "$1")"
   mkdir "/media/$1"
   echo 4 >/run/handler-exit
   : >/run/handler-calls
@@ -36,8 +35,15 @@ END
 
 sectors() { blockdev --getsz "/run/data$1"; }
 
-load_linear() {
-  dmsetup load "data$1" --table "0 $(sectors "$1") linear $(readlink "/run/data$1") 0"
+# The target snapshot-origin passes on no discards, also without a snapshot.
+usual_table() {
+  loop=$(readlink "/run/data$1")
+  if [ -e /run/no-discard ]; then target="snapshot-origin $loop"; else target="linear $loop 0"; fi
+  echo "0 $(sectors "$1") $target"
+}
+
+load_usual_table() {
+  dmsetup load "data$1" --table "$(usual_table "$1")"
   dmsetup resume "data$1"
 }
 
@@ -79,7 +85,7 @@ take_snapshot() {
 
 # The snapshot must be unmounted.
 drop_snapshot() {
-  load_linear "$1"
+  load_usual_table "$1"
   dmsetup remove "snapshot$1"
   losetup --detach "$(readlink "/run/cow$1")"
   rm "/run/cow$1" "/srv/$1/cow.img"

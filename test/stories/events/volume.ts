@@ -26,7 +26,7 @@ export const firstApplyOnVolume: StoryEvent = {
     writeVersion(scene, '1');
     await on('web1', makeImages);
     for (const node of scene.nodes) if (mongodbFolder) await addMongodb(scene, node, mongodbFolder);
-    expect(await readAll('plan')).toContain('uploads: on the mirrored volume');
+    expect(await readAll('plan', '--verbose')).toContain('uploads: on the mirrored volume');
     await readAll(...apply);
     await quickenStore(scene, `/var/lib/relais-store/clusters/${scene.site.name}`);
     const { active, spare } = await scene.roles();
