@@ -106,7 +106,10 @@ const describeSpare = ({ folder, place }: MirroredFolder, spare: Seen, source: S
   const { host } = spare;
   const [message, remedy] =
     spare.connection === 'Connected'
-      ? [`${host} still gets ${Math.ceil(spare.outOfSync / 2 ** 20)} MiB of ${folder} from ${source.host}.`, 'Wait until it has all.']
+      ? [
+          `${host} still gets ${Math.ceil(spare.outOfSync / 2 ** 20)} MiB of ${folder} from ${source.host}.`,
+          'Wait until it has all.',
+        ]
       : spare.arbiterError === ''
         ? [
             `${host} is not connected to ${source.host}, and lacks the newest data of ${folder}.`,

@@ -33,7 +33,10 @@ export const firstApplyOnVolume: StoryEvent = {
     expect(await on(active, 'findmnt -no OPTIONS "$1"', folder)).toContain('data=journal');
     expect(await tryOn(spare, 'ls -d "$1"', folder)).toBe('');
     const connect = `exec 2>&1; runuser -u "$1" -- bash -c ': >/dev/tcp/169.254.220.1/22' && echo connected`;
-    expect([await tryOn(active, connect, 'root'), await tryOn(active, connect, 'nobody')]).toEqual(['connected', expect.stringMatching(/refused|not permitted/)]);
+    expect([await tryOn(active, connect, 'root'), await tryOn(active, connect, 'nobody')]).toEqual([
+      'connected',
+      expect.stringMatching(/refused|not permitted/),
+    ]);
   },
 };
 
@@ -128,7 +131,10 @@ export const diskErrors: StoryEvent = {
   happen: async (scene) => {
     const fail = 'dmsetup load "$1" --table "0 $(dmsetup table "$1" | cut -d " " -f 2) error" && dmsetup resume "$1"';
     const { active, spare } = await scene.roles();
-    for (const [broken = '', whole = ''] of [[spare, active], [active, spare]]) {
+    for (const [broken = '', whole = ''] of [
+      [spare, active],
+      [active, spare],
+    ]) {
       await lookUntil(async () => expect((await scene.admin.status()).verdict).toBe('green'), limitMs);
       await scene.admin.on(broken, fail, 'relais-app');
       await scene.admin.remedyFor(`${broken} has given up its copy`);
@@ -147,9 +153,10 @@ export const growth: StoryEvent = {
     const [{ active }, { on, tryOn }] = [await scene.roles(), scene.admin];
     // Without CAP_SYS_RESOURCE, the lab's kernel grows no mounted file system. Then only its device counts.
     const hasRight = BigInt(await on(active, 'sed -n "s/^CapEff:./0x/p" /proc/self/status')) & (1n << 24n);
-    const size = hasRight ? 'df -B1 --output=size "$1" | tail -n 1' : 'blockdev --getsize64 "$(findmnt -no SOURCE "$1")"';
-    const sizeOf = async (): Promise<number> =>
-      Number(await on(active, size, folder));
+    const size = hasRight
+      ? 'df -B1 --output=size "$1" | tail -n 1'
+      : 'blockdev --getsize64 "$(findmnt -no SOURCE "$1")"';
+    const sizeOf = async (): Promise<number> => Number(await on(active, size, folder));
     const before = await sizeOf();
     await on(active, 'fallocate -l 1200M "$1/large"', folder);
     await lookUntil(async () => expect(await sizeOf()).toBeGreaterThan(before + 2 ** 29), limitMs);
