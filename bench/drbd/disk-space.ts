@@ -123,12 +123,15 @@ const growth: Trial = async (volume) => {
   const { primary, spare, sizeMb } = volume;
   for (const node of [primary, spare]) await node.run('touch /run/no-discard');
   await startWriting(volume);
-  const grow = `fallocate -l ${sizeMb + 200}M /srv/0/data.img; losetup --set-capacity /run/data0; load_usual_table 0`;
+  const measureMb = async (): Promise<number> =>
+    Number(await primary.run('df -BM --output=size /media/0 | tr -dc 0-9'));
+  const beforeMb = await measureMb();
+  const grow = `fallocate -l ${sizeMb + 100}M /srv/0/data.img; losetup --set-capacity /run/data0; load_usual_table 0`;
   for (const node of [primary, spare]) await node.run(grow);
   await primary.run('drbdsetup resize 0 --assume-clean; resize2fs /dev/drbd0; wait_for_lazy_init');
-  assert(Number(await primary.run('df -BM --output=size /media/0 | tr -dc 0-9')) > sizeMb + 100);
+  assert((await measureMb()) > beforeMb + 80);
   assert((await stopWriting(primary)).every(({ isAcknowledged }) => isAcknowledged));
-  assert((await measureFiles(volume, 'afterwards')).every((size) => size >= sizeMb + 200));
+  assert((await measureFiles(volume, 'afterwards')).every((size) => size >= sizeMb + 100));
   await verify(volume);
 };
 
