@@ -98,7 +98,8 @@ resource {volume.resource} {{
   handlers {{ fence-peer "{PROGRAMS}/volume alone {volume.name}"; }}
   disk {{
     fencing resource-and-stonith; on-io-error detach;
-    c-plan-ahead 10; c-fill-target 4M; c-min-rate 4M; c-max-rate 400M;
+    # During a copy, each write of a visitor waits behind the blocks that are on their way.
+    c-plan-ahead 10; c-fill-target 1M; c-min-rate 4M; c-max-rate 400M;
   }}
   net {{
     protocol C;
