@@ -23,6 +23,7 @@ const onlyMoves = 'it moves what is on the disk already';
 const exceptions: Readonly<Record<string, string>> = {
   'node/relais/hand_over/queues.py': 'an empty file in /run',
   'node/relais/offsite/postgresql.py': 'the folder of a trial, which is made again',
+  'node/relais/offsite/site_restore/store.py': 'a draft, which is fetched again',
   ...Object.fromEntries(
     ['files', 'moves', 'old_files', 'postgresql'].map((name) => [
       `node/relais/offsite/restore/${name}.py`,
