@@ -1,5 +1,6 @@
 """Runs on both nodes all the time: keeps DRBD attached and connected, the record true, and the volume large enough."""
 
+import glob
 import json
 import os
 import select
@@ -20,7 +21,7 @@ from relais.system.wireguard import NODE_KEY
 from relais.volume import disks, mount, rule
 from relais.volume.alone import PATIENCE_S, go_alone
 from relais.volume.copy import Copy
-from relais.volume.drbd import Drbd, configuration_file, configure, drbdadm, has_tunnel, keep_tunnel, read_drbd
+from relais.volume.drbd import TUNNEL, Drbd, configuration_file, configure, drbdadm, has_tunnel, keep_tunnel, read_drbd
 from relais.volume.hold import Hold
 from relais.volume.places import CUT_OFF, RELEASED, Volume
 
@@ -58,8 +59,12 @@ class Watcher:
             ready = select.select([woken, *events, *members], [], [], LOOK_S if is_settled else BUSY_S)[0]
             if events and events[0] in ready and not os.read(events[0], 1 << 16):
                 self.events = None
-        if self.is_stopping:
+        if self.is_stopping or self.is_removed():
             self.stop()
+
+    def is_removed(self) -> bool:
+        """An apply deletes the settings before it stops this unit."""
+        return not os.path.exists(self.volume.settings_file)
 
     def look(self) -> None:
         """Each part goes on if another one fails."""
@@ -204,7 +209,8 @@ class Watcher:
     def stop(self) -> None:
         """At a shutdown, or when an apply has removed the volume. A restart of this unit leaves a mount alone."""
         volume = self.volume
-        is_wanted = succeeds("systemctl", "--quiet", "is-enabled", f"relais-volume-{volume.name}.service")
+        unit = f"relais-volume-{volume.name}.service"
+        is_wanted = not self.is_removed() and succeeds("systemctl", "--quiet", "is-enabled", unit)
         if volume.is_mounted() and is_wanted and find_present([volume.settings["address"]]):
             return
         self.publish(is_complete=False)
@@ -216,3 +222,5 @@ class Watcher:
         with suppress(Failed):
             disks.detach(volume)
         remove(configuration_file(volume))
+        if not is_wanted and not glob.glob("/etc/drbd.d/relais-*.res"):
+            succeeds("ip", "link", "delete", TUNNEL)
