@@ -117,6 +117,13 @@ class Rules(unittest.TestCase):
         doubtful = Own(record, 8, is_doubtful=True)
         self.assertIsNone(rule.going_alone("a", Stored(record, 1, 8), doubtful, is_serving=True))
 
+    def test_a_copy_is_complete_only_if_the_record_and_its_disk_say_so(self):
+        both, booted = Record(5, frozenset(OTHER)), Drbd(disk="Consistent")
+        self.assertTrue(rule.is_complete("a", Own(both), booted))
+        self.assertFalse(rule.is_complete("a", Own(Record(6, frozenset("b"))), booted))
+        self.assertFalse(rule.is_complete("a", Own(both, is_doubtful=True), booted))
+        self.assertFalse(rule.is_complete("a", Own(both), Drbd(disk="Inconsistent")))
+
     def test_answers_wait_until_a_failed_disk_is_out_of_the_record(self):
         both = Record(5, frozenset(OTHER))
         for disks, left in ((("UpToDate", "Diskless"), "a"), (("Failed", "UpToDate"), "b")):
