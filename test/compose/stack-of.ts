@@ -10,6 +10,9 @@ import type { StackDefinition } from '../../src/subjects/compose/stack.ts';
 
 export const app = (more = ''): string => `  app: { image: shop, ports: ["80:3000"], ${more} }\n`;
 
+/** For the end of `ofService`: Syncthing then copies the volumes. */
+export const withoutMirror = '\naccept: [asynchronous-files:shop]';
+
 /** @param services compose.yaml from its second line on. @param fields those under `compose:` in relais.yaml */
 export const stackOf = (
   services: string,

@@ -6,7 +6,7 @@ import { upgradeOrApply } from './events/released.ts';
 import { shopWithStack } from './sites/site-ci.ts';
 import { tell } from './story.ts';
 
-tell(shopWithStack('story-hand-over', ', user: www-data, default: yes'), [
+tell(shopWithStack('story-hand-over', 'copied', ', user: www-data, default: yes'), [
   upgradeOrApply,
   moveWithTimes,
   standbyByHand,

@@ -35,6 +35,10 @@ const kinds = {
   'mariadb-and-all': [...withMariadb, ...postgresql.storePackages, ...allOtherData],
   'postgresql-and-all': [...withPostgresql, ...allOtherData],
   'both-databases-and-stacks': withNginx([...withMariadb, ...withPostgresql, ...allOtherData, ...forStacks]),
+  'both-databases-and-volumes': withNginx([
+    ...[...withMariadb, ...withPostgresql, ...allOtherData, ...forStacks],
+    ...[...volumePackages, ...secondKernelPackages],
+  ]),
   'mirrored-volume': withNginx([
     ...[...clusterPackages, qdevicePackage, qnetdPackage, ...postgresql.storePackages, ...forBackups, ...forStacks],
     ...[...volumePackages, ...secondKernelPackages, 'sqlite3', 'etcd-client'],

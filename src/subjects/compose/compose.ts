@@ -113,7 +113,7 @@ const elements = ({ service: { name: service }, server, node: { name: node } }: 
             origin,
             service,
             images: stack.images,
-            owner: stack.owner,
+            owner: stack.isCopied ? stack.owner : undefined,
             replaces: front?.replaces,
           } as const,
         ]),

@@ -89,8 +89,11 @@ export const makeStack = (asked: StackOptions, given: Disk): Stack => {
   const programs = written.map((each) => withAccount(withServerVersion(each, replaced), account));
   checkAnswers(programs, replaced, reading);
   checkProject(programs, replaced, reading);
-  const isMirrored = ownServers.length > 0;
-  const owners: Owners = isMirrored ? { demoted: [] } : ownersOf(programs, wishes);
+  const [hasServer, hasVolumes] = [ownServers.length > 0, Object.values(wishes.volumes).includes('sync')];
+  const isWanted =
+    hasVolumes && asked.noMirror === undefined && !asked.accepted?.includes(`asynchronous-files:${name}`);
+  const isMirrored = hasServer || isWanted;
+  const owners: Owners = hasServer ? { demoted: [] } : ownersOf(programs, wishes);
   const { owner, keepsOwners } = owners;
   const texts = new Map<string, string>();
   const made = programs.flatMap((each) =>
@@ -126,7 +129,7 @@ export const makeStack = (asked: StackOptions, given: Disk): Stack => {
     ...(front && { site: front.site }),
     ...(wishes.overlap && { overlap: true }),
     ...(wishes.trial === 'live' && { isTriedLive: true }),
-    ...((keepsOwners || isMirrored) && { keepsOwners: true }),
+    ...((keepsOwners || hasServer) && { keepsOwners: true }),
     ...(isMirrored && { volumeNumber: volumeNumber(name) }),
     servers,
   };
@@ -146,7 +149,7 @@ export const makeStack = (asked: StackOptions, given: Disk): Stack => {
     images: [...new Map(containers.map(({ pin, reference }) => [pin, { pin, reference }])).values()],
     ports: ports.filter(({ ip }) => ip === '').map(portText),
     claims,
-    isMirrored,
+    ...{ isMirrored, isCopied: hasVolumes && !isMirrored },
     awaitsServers: programs.some((each) => awaitsOthersThan(programs, each)),
     lines: [
       ...ofServers.lines,

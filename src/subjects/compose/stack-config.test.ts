@@ -32,7 +32,8 @@ services:
     address: 192.0.2.10/24
     nginx:
       sites:
-${sites.map((site) => `        ${site}\n`).join('')}`;
+${sites.map((site) => `        ${site}\n`).join('')}accept: [asynchronous-files:git, asynchronous-files:docs]
+`;
 
 const read = (sites: readonly string[]) => {
   const { config, diagnostics } = readConfig(fileWith(sites), path.join(folder, 'relais.yaml'));

@@ -24,8 +24,10 @@ export interface Stack {
   readonly owner?: number | undefined;
   /** The services for which the files in these have several owners; absent if they have one. */
   readonly keepsOwners?: readonly string[] | undefined;
-  /** Its `sync` volumes are on a mirrored volume. Then it has no `owner`. */
+  /** Its `sync` volumes are on a mirrored volume. */
   readonly isMirrored?: boolean;
+  /** Syncthing copies them, as `owner`. Both hold while an apply moves them onto the volume. */
+  readonly isCopied?: boolean;
   /** As under `ports:`. */
   readonly ports: readonly string[];
   /** The URL of the health check. */

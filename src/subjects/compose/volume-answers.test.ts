@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { app, stackOf } from '../../../test/compose/stack-of.ts';
+import { app, stackOf, withoutMirror } from '../../../test/compose/stack-of.ts';
 import { disk } from '../../actions/read-stacks.ts';
 import { copiedFolders } from '../uploads/copied-folder.ts';
 import { firstLines } from './first-lines.ts';
@@ -11,7 +11,7 @@ it('refuses “no” for a folder inside a copied volume, and leaves it out by t
   const { found, text } = stackOf(data, 'volumes: { ./data: sync, ./data/queues: no }');
   expect(found).toEqual(['error no-such-volume']);
   const { config } = stackOf(data, `volumes: { ${text.split('under volumes: ')[1]} }`);
-  expect(config && copiedFolders(config)).toMatchObject([{ path: '/srv/volumes/shop', except: ['/data/queues'] }]);
+  expect(config?.services[0]?.mirrored).toMatchObject([{ folder: '/srv/volumes/shop', except: ['/data/queues'] }]);
 });
 
 it('only warns of the line of a volume that is gone', () => {
@@ -20,7 +20,7 @@ it('only warns of the line of a volume that is gone', () => {
 
 it('leaves out a name at any depth of its volume, next to the options under sync', () => {
   const sync = 'sync: [{ folder: /srv/volumes/shop, except: [tmp], keep-deleted: 9 days }]';
-  const { config } = stackOf(data, 'volumes: { ./data: { except: [queues] } }', {}, sync);
+  const { config } = stackOf(data, 'volumes: { ./data: { except: [queues] } }', {}, sync + withoutMirror);
   expect(config && copiedFolders(config)).toMatchObject([
     { keepDays: 9, except: ['tmp', '/data/queues', '/data/**/queues'] },
   ]);

@@ -45,7 +45,7 @@ export const ownersNeedDebian13: Check = {
   run: ({ config, nodes }) => {
     const old = nodes.find(({ facts: { osRelease } }) => ['12', '22.04'].includes(osRelease.versionId));
     return stacksOf(config).flatMap(({ name, place, stack }) =>
-      old === undefined || stack?.keepsOwners === undefined
+      old === undefined || stack?.keepsOwners === undefined || !stack.isCopied
         ? []
         : fault('compose/writer-unknown', {
             ...{ host: old.node.name, place },

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { app, stackOf } from '../../../test/compose/stack-of.ts';
+import { app, stackOf, withoutMirror } from '../../../test/compose/stack-of.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import type { Judged } from '../../work/status/judged.ts';
 import type { Observed } from '../../work/status/observed.ts';
@@ -7,7 +7,7 @@ import { copyElements } from './copy-unit.ts';
 import { unprotectedStores } from './store-findings.ts';
 
 const read = ({ volumes = './data: sync', sync = '/srv/app' }) =>
-  stackOf(app('volumes: [./data:/data]'), `volumes: { ${volumes} }`, {}, `sync: [${sync}]`);
+  stackOf(app('volumes: [./data:/data]'), `volumes: { ${volumes} }`, {}, `sync: [${sync}]${withoutMirror}`);
 
 const findingsOf = (config: ClusterConfig | undefined, folder: string, ...names: readonly string[]) => {
   const copies = {

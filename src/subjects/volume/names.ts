@@ -8,6 +8,6 @@ export const volumeUnit = (name: string): string => `relais-volume-${name}.servi
 export const volumesHome = '/var/lib/relais-volumes';
 
 export const volumePackages = [
-  ...['dmsetup', 'drbd-utils', 'e2fsprogs', 'kmod', 'psmisc', 'python3'],
+  ...['dmsetup', 'drbd-utils', 'e2fsprogs', 'kmod', 'psmisc', 'python3', 'rsync'],
   ...['wireguard-go', 'wireguard-tools'],
 ];

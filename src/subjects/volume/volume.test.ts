@@ -1,16 +1,17 @@
 /** Which stacks get a mirrored volume, what `check` refuses, and what `status` says about the copies. */
 import { describe, expect, it } from 'vitest';
-import { app, stackOf } from '../../../test/compose/stack-of.ts';
+import { app, stackOf, withoutMirror } from '../../../test/compose/stack-of.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { mirroredFoldersOf, whyNoMirror } from '../../config/mirrored-folders.ts';
 import type { VolumeState } from '../../contracts/volume.ts';
 import { judgeNodes } from './checks.ts';
 import { type Copy, judgeCopies } from './findings.ts';
+import { copiedLater } from './risks.ts';
 
 const withMongo = `${app('volumes: [media:/m]')}  db: { image: "mongo:8", volumes: [data:/data/db] }\n`;
 
-const configOf = (services: string, fields: string): ClusterConfig => {
-  const { config, text } = stackOf(services, fields, {}, 'sync: [/var/www/uploads]');
+const configOf = (services: string, fields: string, more = ''): ClusterConfig => {
+  const { config, text } = stackOf(services, fields, {}, `sync: [/var/www/uploads]${more}`);
   if (config === undefined) throw new Error(text);
   return config;
 };
@@ -27,8 +28,10 @@ describe('a stack with a server of its own', () => {
     });
   });
 
-  it('keeps file replication if that server is only a cache', () => {
-    expect(mirroredFoldersOf(configOf(withMongo, 'keep: [db], volumes: { media: sync, data: no }'))).toEqual([]);
+  it('stays on its volume whatever the file accepts', () => {
+    expect(mirroredFoldersOf(configOf(withMongo, 'volumes: { media: sync, data: sync }', withoutMirror))).toHaveLength(
+      1,
+    );
   });
 
   it('needs two nodes and an arbiter', () => {
@@ -36,6 +39,27 @@ describe('a stack with a server of its own', () => {
     expect(whyNoMirror(config)).toBeUndefined();
     expect(whyNoMirror({ ...config, arbiter: undefined })?.remedy).toContain('arbiter:');
     expect(whyNoMirror({ ...config, nodes: config.nodes.slice(1) })?.why).toContain('two nodes, not 1');
+  });
+});
+
+describe('any other stack', () => {
+  const plain = (more = ''): ClusterConfig => configOf(app('volumes: [media:/m]'), 'volumes: { media: sync }', more);
+
+  it('is mirrored, unless the file accepts the loss of its newest files', () => {
+    expect(plain().services[0]).toMatchObject({ sync: ['/var/www/uploads'], mirrored: [{ name: 'shop' }] });
+    expect(plain(withoutMirror).services[0]?.sync).toEqual(['/var/www/uploads', '/srv/volumes/shop']);
+    expect(mirroredFoldersOf(plain(withoutMirror))).toEqual([]);
+  });
+
+  it('has no volume without files to keep', () => {
+    expect(mirroredFoldersOf(configOf(app('volumes: [media:/m]'), 'volumes: { media: no }'))).toEqual([]);
+  });
+
+  it('has that risk where the cluster can have no volume, but not on one machine', () => {
+    const config = plain(withoutMirror);
+    expect(copiedLater(config)).toEqual([]);
+    expect(copiedLater({ ...config, arbiter: undefined })).toMatchObject([{ name: 'asynchronous-files:shop' }]);
+    expect(copiedLater({ ...config, nodes: config.nodes.slice(1) })).toEqual([]);
   });
 });
 
@@ -66,7 +90,7 @@ describe('relais check', () => {
   });
 
   it('refuses a stack that would leave its volume behind', () => {
-    const config = configOf(app('volumes: [media:/m], user: "1000"'), 'volumes: { media: sync }');
+    const config = configOf(app('volumes: [media:/m], user: "1000"'), 'volumes: { media: sync }', withoutMirror);
     expect(codesOf(config, 'volume shop\nend', 'end')).toEqual(['check/volume-data-left web1']);
     expect(codesOf(config, 'copied shop\nend', 'end')).toEqual([]);
   });

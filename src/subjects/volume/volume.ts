@@ -17,6 +17,7 @@ import type { Kept, Subject } from '../subject.ts';
 import { beforeMove } from './before-move.ts';
 import { volumesFit } from './checks.ts';
 import { volumePackages, volumeProgram, volumesHome, volumeUnit } from './names.ts';
+import { copiedLater } from './risks.ts';
 import { standalone } from './standalone.ts';
 import { status } from './status.ts';
 
@@ -38,6 +39,7 @@ const hiddenFiles: Kept = {
 export const volume: Subject = {
   name: 'volume',
   title: '[mirrored volumes](volumes.md)',
+  risks: copiedLater,
   packages: (config) => (mirroredFoldersOf(config).length === 0 ? [] : volumePackages),
   elements: (config, node) => elementsOf(config, node),
   openings: (config, node) => openingsOf(config, node),

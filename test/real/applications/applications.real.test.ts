@@ -40,6 +40,7 @@ const site: Site = {
 nodes: { web1: ${web1}, web2: ${web2} }
 arbiter: ${arbiter}
 fencing: none
+accept: [asynchronous-files:git, asynchronous-files:npm]
 failover: patient
 backups: arbiter
 services:

@@ -28,7 +28,13 @@ const install = 'apt-get -qq update && DEBIAN_FRONTEND=noninteractive apt-get -q
 describe.skipIf(impossible !== undefined).each(isAll ? cases : cases.slice(0, 1))(
   'containers on Debian $debian with $engine',
   ({ debian, engine, hasDocker }) => {
-    const { lab } = labForTests({ name: 'compose', debian, nodes: [...nodes, 'arbiter'], hosts: engine });
+    const { lab } = labForTests({
+      name: 'compose',
+      debian,
+      nodes: [...nodes, 'arbiter'],
+      hosts: engine,
+      volumes: true,
+    });
     const folder = mkdtempSync(path.join(tmpdir(), 'relais-compose-'));
     const { on, relais, run, serving, status, remedyFor } = adminOf(lab, () => folder);
     const addressOf = (host: string): string => hostOfLab(lab(), host).address;

@@ -50,6 +50,7 @@ describe.skipIf(impossible !== undefined)('two stacks and a PHP site', () => {
 nodes: { web1: ${addressOf('web1')}, web2: ${addressOf('web2')} }
 arbiter: ${addressOf('arbiter')}
 fencing: none
+accept: [asynchronous-files:git, asynchronous-files:wiki]
 failover: patient
 services:
   web:

@@ -43,7 +43,7 @@ describe.skipIf(impossible !== undefined)('a stack with overlap', () => {
       'relais.yaml': `cluster: stack-overlap
 nodes: { web1: ${addressOf('web1')}, web2: ${addressOf('web2')} }
 fencing: none
-accept: [split-brain]
+accept: [split-brain, asynchronous-files:shop]
 backups: none
 failover: patient
 services:

@@ -75,6 +75,7 @@ describe.skipIf(impossible !== undefined).each(isAll ? (['13', '12'] as const) :
 nodes: { web1: ${addressOf('web1')}, web2: ${addressOf('web2')} }
 arbiter: ${addressOf('arbiter')}
 fencing: none
+accept: [asynchronous-files:notes, asynchronous-files:memo]
 failover: balanced
 services:
   web:

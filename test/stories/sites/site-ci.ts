@@ -1,6 +1,7 @@
-/** The site of CI's story: nginx with a PHP shop on MariaDB and its uploads, and a stack with PostgreSQL, Valkey and a volume. */
+/** The site of CI's story: nginx with a PHP shop on MariaDB and its uploads, and a stack with PostgreSQL, Valkey and a mirrored volume. */
 import { inFolder, shopPages } from '../../real/differential/sites.ts';
 import { logins } from '../../support/probes/logins.ts';
+import { mirroredProbes } from '../../support/probes/mirrored.ts';
 import { syncedFolder } from '../../support/probes/probe.ts';
 import { stackProbes, stackSite } from '../../support/probes/stack.ts';
 import { databaseName, rowsIn } from '../../support/probes/tables.ts';
@@ -11,7 +12,10 @@ import { pagesIn, type Site } from '../site.ts';
 import { appService, appVolumes, dataServices } from './php-stack.ts';
 
 const ofShop = [rowsIn.mariadb, uploads, logins];
-const ofStack = Object.values(stackProbes);
+const ofStack = {
+  copied: Object.values(stackProbes),
+  mirrored: Object.values({ ...stackProbes, uploads: mirroredProbes.uploads }),
+};
 
 /** In a move, this runs before PostgreSQL has arrived. */
 const start = `php -d extension=pdo -d extension=pdo_pgsql <<'END'
@@ -22,12 +26,12 @@ exec php "$@"
 `;
 
 /** `patient` is the manual's profile for overloaded machines, and these three may share one core. The journey has `balanced`. */
-export const shopWithStack = (name: string, ofShopSite = ''): Site => ({
+export const shopWithStack = (name: string, files: 'mirrored' | 'copied', ofShopSite = ''): Site => ({
   name,
   debian: '13',
-  hosts: 'both-databases-and-stacks',
+  hosts: files === 'mirrored' ? 'both-databases-and-volumes' : 'both-databases-and-stacks',
   engines: ['postgresql', 'mariadb'],
-  services: [[...ofShop, ...ofStack]],
+  services: [[...ofShop, ...ofStack[files]]],
   // Three requests a second in all, so that one core can carry the lab.
   writeEveryMs: 2000,
   work: [oneHolder, pages, containersOfSite, containersOnce],
@@ -37,7 +41,7 @@ nodes: { web1: ${web1}, web2: ${web2} }
 arbiter: ${arbiter}
 fencing: none
 failover: patient
-services:
+${files === 'copied' ? 'accept: [asynchronous-files:app]\n' : ''}services:
   web:
     address: ${addresses[0]}/24
     database: [postgresql, { engine: mariadb, names: [${databaseName}] }]
@@ -53,7 +57,7 @@ services:
 ${dataServices}volumes: { uploads: , db: }
 `,
     '.env': 'PASSWORD=of-a-story\n',
-    ...pagesIn('pages', ofStack),
+    ...pagesIn('pages', ofStack[files]),
     'pages/index.php': pageOfVersion(version),
     'pages/start.sh': start,
     ...inFolder('shop', shopPages),
@@ -62,4 +66,4 @@ ${dataServices}volumes: { uploads: , db: }
   }),
 });
 
-export const siteCi = shopWithStack('story-ci');
+export const siteCi = shopWithStack('story-ci', 'mirrored');

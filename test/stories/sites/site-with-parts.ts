@@ -8,7 +8,7 @@ import { pagesIn, type Site } from '../site.ts';
 import { shopWithStack } from './site-ci.ts';
 
 const ofShop = [rowsIn.mariadb, uploads, logins, sqlite, valkey];
-const shop = shopWithStack('story-cut-moves');
+const shop = shopWithStack('story-cut-moves', 'copied');
 
 export const siteWithParts: Site = {
   ...shop,

@@ -114,6 +114,7 @@ export const stackOnCloud: Site = {
 nodes: { web1: ${web1}, web2: ${web2} }
 arbiter: ${arbiter}
 fencing: none
+accept: [asynchronous-files:app]
 failover: patient
 services:
   web:

@@ -62,7 +62,9 @@ const sharing = (config: Parameters<typeof stacksOf>[0]) => {
     .flatMap(({ server }) => server?.sites ?? [])
     .find((each) => each.php && each.user === undefined);
   return stacksOf(config).flatMap(({ name, place, stack, isOpen }) =>
-    site !== undefined && !isOpen && stack?.owner === wwwData ? [{ name, place, site: site.serverName }] : [],
+    site !== undefined && !isOpen && stack?.isCopied && stack.owner === wwwData
+      ? [{ name, place, site: site.serverName }]
+      : [],
   );
 };
 

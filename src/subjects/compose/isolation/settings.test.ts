@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { app, stackOf } from '../../../../test/compose/stack-of.ts';
+import { app, stackOf, withoutMirror } from '../../../../test/compose/stack-of.ts';
 import { settingsOf } from './settings.ts';
 
 const servers = `  cache: { image: redis }
@@ -16,7 +16,8 @@ const settings = ({ value = '', fields = '', conf = '', more = neighbour, user =
 
 it('closes all, and hides from PHP only what belongs to its own account', () => {
   expect(settings({})).toMatchObject({ volumes: ['shop'], connections: { postgresql: ['shop'] }, exceptions: [] });
-  expect([33, 1000].map((user) => settings({ user }).hidden[0])).toEqual(['/srv/volumes/shop', undefined]);
+  const copied = [33, 1000].map((user) => settings({ user, more: neighbour + withoutMirror }).hidden[0]);
+  expect([...copied, settings({}).hidden[0]]).toEqual(['/srv/volumes/shop', undefined, undefined]);
 });
 
 it('closes nothing with isolated: no', () => {

@@ -37,7 +37,7 @@ export const settingsOf = (config: ClusterConfig, content: Pick<ControllerConten
     // Root mounts a folder inside for a container, whatever the mode of this one is.
     const mounted = new RegExp(`(?<="from": ")${top}(?=/?")`);
     const used = new RegExp(`${volumesFolder(name)}(?![\\w-])|/srv/volumes(?!/?[\\w-])`);
-    const hasVolumes = stack?.owner !== undefined || stack?.isMirrored === true;
+    const hasVolumes = stack?.isCopied || stack?.isMirrored;
     return hasVolumes && !isNamed(ofNode, used, effect) && !isNamed(ofStacks, mounted, effect);
   });
   const valkeys = isolated.flatMap(({ name, stack }) => {
@@ -46,7 +46,8 @@ export const settingsOf = (config: ClusterConfig, content: Pick<ControllerConten
     return host === undefined || isNamed(ofNode, named, `the Valkey of ${name} stays open`) ? [] : [[name, host]];
   });
   const hasPhp = usesPhp(config) !== 'no';
-  const shared = closed.filter(({ stack }) => hasPhp && stack?.owner === wwwData);
+  // The top of a mirrored volume belongs to root.
+  const shared = closed.filter(({ stack }) => hasPhp && stack?.isCopied && stack.owner === wwwData);
   return {
     format: 1,
     stacks: namesOf(all),

@@ -52,7 +52,8 @@ def check_volumes(old: Stack, new: Stack) -> None:
 def check_owners(old: Stack, new: Stack) -> None:
     """Syncthing could no longer read or replace the files of other users."""
     top, owner = f"/srv/volumes/{new.service}", new.facts.get("owner")
-    if not old.facts.get("keepsOwners") or new.facts.get("keepsOwners") or owner is None or not os.path.isdir(top):
+    is_kept = new.facts.get("keepsOwners") or "volumeNumber" in new.facts
+    if not old.facts.get("keepsOwners") or is_kept or owner is None or not os.path.isdir(top):
         return
     if other := run("find", top, "-ignore_readdir_race", "!", "-uid", str(owner), "-print", "-quit").strip():
         writer = next((each.name for each in new.containers.values() if each.facts.get("writes")), "SERVICE")
