@@ -10,6 +10,7 @@ import { liveCib } from '../plan/live-cib.ts';
 import type { Observed } from '../plan/observed.ts';
 import { isEmpty, type Plan } from '../plan/plan.ts';
 import type { State } from '../plan/state.ts';
+import { subjects } from '../subjects/subject-list.ts';
 import type { ApplyResult } from '../work/apply.ts';
 import { askHosts, findEntry, type HistoryEntry, mergeHistory } from '../work/history/list-history.ts';
 import { observe } from '../work/observe.ts';
@@ -144,7 +145,7 @@ const findChanges = async (
   const desired = desiredState(inForce);
   const { library } = await knownAgents(inForce, context.env);
   const observed = await observe(hosts, desired, context.signal, library);
-  const refused = refusals(found, observed, config.file);
+  const refused = [...refusals(found, observed, config.file), ...(await refusalsOfSubjects(found, hosts))];
   if (refused.length > 0) return { diagnostics: refused };
   const live = liveCib(config, observed);
   const plan = rollbackPlan({
@@ -181,6 +182,14 @@ const findChanges = async (
       ...packagesStay(entries, target),
     ],
   };
+};
+
+const refusalsOfSubjects = async ({ changes }: Found, hosts: ReadonlyMap<string, Host>): Promise<Diagnostic[]> => {
+  const pathsTo = (wanted: 'add' | 'remove'): ReadonlySet<string> =>
+    new Set([...changes.values()].flat().flatMap(({ change, entry }) => (change === wanted ? entry.name : [])));
+  const paths = { add: pathsTo('add'), remove: pathsTo('remove') };
+  const found = subjects.map(async ({ refusesRollback }) => await refusesRollback?.(paths, [...hosts.values()]));
+  return (await Promise.all(found)).flatMap((each) => each ?? []);
 };
 
 /** A rollback is expected to remove what the apply added. Only the loss of the cluster, its quorum or its fencing needs `--allow`. */

@@ -68,7 +68,7 @@ export const planAsSaved = async (
   const { plan, snapshot, diagnostics } = planned;
   if (plan === undefined || snapshot === undefined || diagnostics.some(isFault)) return planned;
   const reasons = staleness(saved, await fingerprintOf(plan, snapshot, salt, context));
-  if (reasons.length === 0) return planned;
+  if (reasons.length === 0) return { ...planned, isFirstRound: undefined };
   await planned[Symbol.asyncDispose]();
   return {
     diagnostics: [...diagnostics, stale(file, saved, reasons, config.file)],

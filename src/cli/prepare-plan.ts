@@ -18,6 +18,7 @@ export interface Prepared extends AsyncDisposable {
   readonly snapshot?: ClusterSnapshot;
   /** Faults prevent the apply, but the caller wants to show the plan. The faults are printed, and the exit code is set. */
   readonly isBlocked?: true;
+  readonly isFirstRound?: true;
 }
 
 interface Options extends PlanOptions {
@@ -56,7 +57,7 @@ export const preparePlan = async (
     sayInterrupted(cliContext);
     return nothing;
   }
-  const { plan, snapshot, diagnostics } = planned;
+  const { plan, snapshot, diagnostics, isFirstRound } = planned;
   printDiagnostics(diagnostics, cliContext);
   const isBlocked = diagnostics.some(isFault);
   if (isBlocked || plan === undefined) cliContext.exit(1);
@@ -65,5 +66,5 @@ export const preparePlan = async (
     return nothing;
   }
   const close = (): PromiseLike<void> => planned[Symbol.asyncDispose]();
-  return { plan, snapshot, isBlocked: isBlocked ? true : undefined, [Symbol.asyncDispose]: close };
+  return { plan, snapshot, isFirstRound, isBlocked: isBlocked ? true : undefined, [Symbol.asyncDispose]: close };
 };

@@ -137,9 +137,15 @@ export const runApply = async (
   cliContext: CliContext,
   options: ApplyOptions = {},
 ): Promise<void> => {
+  let round: Round = 'first';
   for (let attempt = 1; ; attempt++) {
-    const end = await applyOnce(file, output, mode, cliContext, options);
+    const end = await applyOnce(file, output, mode, cliContext, options, round);
     if (end === 'ended') return;
+    if (end === 'goes on') {
+      cliContext.err('The second round follows.\n');
+      [round, attempt] = ['second', 0];
+      continue;
+    }
     if (attempt === tries) {
       printDiagnostics([alwaysOutdated(file, tries)], cliContext);
       cliContext.exit(1);
@@ -152,6 +158,9 @@ export const runApply = async (
     );
   }
 };
+
+/** See `firstRound` in src/subjects/subject.ts. */
+type Round = 'first' | 'second';
 
 type Outdated = Extract<Applied, { readonly kind: 'outdated' }>;
 
@@ -174,46 +183,24 @@ const applyUnderLock = async (
   return undefined;
 };
 
-/** Confirms an earlier apply that was interrupted after its last step. Otherwise the nodes would undo it. */
-const confirmLeft = async (
-  plan: Plan,
-  snapshot: ClusterSnapshot,
-  output: Output,
-  mode: ProgressMode,
-  cliContext: CliContext,
-  options: ApplyOptions,
-): Promise<'ended' | Outdated> => {
-  cliContext.err(
-    `The apply ${unconfirmed(snapshot.observed)
-      .map(({ id }) => id)
-      .join(', ')} was interrupted before it was confirmed.\n`,
-  );
-  const result = await applyUnderLock(plan, snapshot, mode, cliContext, options, performance.now());
-  if (result === undefined) return 'ended';
-  if ('kind' in result) return result;
-  printResult({ ...result, remaining: [], plan: plainPlan(plan) }, output, cliContext);
-  await report(result, snapshot.config, plan, cliContext);
-  const isDone = result.outcome === 'done' && (await tryWhatIsNew(plan, snapshot, mode, cliContext));
-  cliContext.exit(result.outcome === 'interrupted' ? 130 : isDone ? 0 : 1);
-  return 'ended';
-};
-
 const applyOnce = async (
   file: string,
   output: Output,
   mode: ProgressMode,
   cliContext: CliContext,
   options: ApplyOptions,
-): Promise<'ended' | Outdated> => {
+  round: Round,
+): Promise<'ended' | 'goes on' | Outdated> => {
   const began = performance.now();
   await using prepared = await prepareAsked(file, options, mode, cliContext);
   const { snapshot } = prepared;
   if (prepared.plan === undefined || snapshot === undefined) return 'ended';
   const plan = isEmpty(prepared.plan) ? prepared.plan : withNow(prepared.plan, await clusterNow(snapshot, cliContext));
   const shown = plainPlan(plan);
-  if (isEmpty(plan) && unconfirmed(snapshot.observed).length > 0)
-    return await confirmLeft(plan, snapshot, output, mode, cliContext, options);
-  if (isEmpty(plan)) {
+  // An earlier apply that was interrupted after its last step is confirmed. Otherwise the nodes would undo it.
+  const cutOff = isEmpty(plan) ? unconfirmed(snapshot.observed).map(({ id }) => id) : [];
+  if (cutOff.length > 0) cliContext.err(`The apply ${cutOff.join(', ')} was interrupted before it was confirmed.\n`);
+  else if (isEmpty(plan)) {
     const looked = await lookAtServices(snapshot, (options.wait ?? 0) * 1000, actionContext(cliContext, mode));
     if (looked.kind === 'outdated') return looked;
     if (looked.kind === 'locked') {
@@ -238,9 +225,9 @@ const applyOnce = async (
     } else if (!(await tryWhatIsNew(plan, snapshot, mode, cliContext))) cliContext.exit(1);
     return 'ended';
   }
-  if (output === 'text') cliContext.err(shownToApply(plan, options, cliContext));
+  if (output === 'text' && !isEmpty(plan)) cliContext.err(shownToApply(plan, options, cliContext));
   const shownAtMs = performance.now();
-  if (!(await mayApply(plan, file, consentOf(options), cliContext))) {
+  if (!isEmpty(plan) && !(await mayApply(plan, file, consentOf(options), cliContext))) {
     if (output === 'json')
       cliContext.out(`${JSON.stringify({ format: 'relais.apply/1', outcome: 'refused', plan: shown })}\n`);
     return 'ended';
@@ -249,7 +236,7 @@ const applyOnce = async (
   if (result === undefined) return 'ended';
   if ('kind' in result) return result;
   const { differences: left, diagnostics } =
-    result.outcome === 'done'
+    result.outcome === 'done' && !isEmpty(plan)
       ? await whileLooking(
           'check that nothing differs',
           () => differencesLeft(snapshot, actionContext(cliContext, mode)),
@@ -258,8 +245,11 @@ const applyOnce = async (
         )
       : { differences: [], diagnostics: [] };
   printDiagnostics(diagnostics, cliContext);
-  printResult({ ...result, remaining: left, plan: shown }, output, cliContext);
+  // Programs get one result.
+  const goesOn = prepared.isFirstRound && round === 'first' && result.outcome === 'done' && left.length === 0;
+  if (!goesOn) printResult({ ...result, remaining: left, plan: shown }, output, cliContext);
   await report(result, snapshot.config, plan, cliContext);
+  if (goesOn) return 'goes on';
   if (left.length > 0) {
     cliContext.err(
       `Every step succeeded, but these differences remain. The changes stay:\n${left.map((line) => `  ${line}\n`).join('')}`,

@@ -151,7 +151,9 @@ export interface ServiceConfig {
   /** The folders that the file itself names under `sync:`. */
   readonly syncEntries?: readonly { readonly folder: string; readonly place: Place }[];
   /** Folders that are mounted only on the node with the address, and mirrored block by block. They are not in `sync`. */
-  readonly mirrored?: readonly MirroredFolder[];
+  readonly mirrored?: readonly MirroredFolder[] | undefined;
+  /** Folders of `sync` whose volume is set up, so that the next apply can move their files onto it. */
+  readonly prepared?: readonly MirroredFolder[];
   /** The database servers of its programs, with the same data on every node. Absent without any. */
   readonly databases?: readonly DatabaseConfig[];
   /** Commands that run at their times on the node with the address. */

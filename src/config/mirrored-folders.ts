@@ -1,4 +1,4 @@
-/** Decides which folders are on a mirrored volume. Only a stack's compose.yaml shows whether it needs one. */
+/** Decides which folders are on a mirrored volume. */
 import type { ClusterConfig, MirroredFolder, ServiceConfig } from './cluster-config.ts';
 import { serviceWithDoor } from './door.ts';
 import { volumesFolder } from './stack-names.ts';
@@ -7,6 +7,12 @@ export const mirroredFoldersOf = ({
   services,
 }: Pick<ClusterConfig, 'services'>): readonly (MirroredFolder & { readonly service: ServiceConfig })[] =>
   services.flatMap((service) => (service.mirrored ?? []).map((each) => ({ ...each, service })));
+
+/** Also those that have no data yet. */
+export const volumesOf = ({ services }: Pick<ClusterConfig, 'services'>): ReturnType<typeof mirroredFoldersOf> =>
+  services.flatMap((service) =>
+    [...(service.mirrored ?? []), ...(service.prepared ?? [])].map((each) => ({ ...each, service })),
+  );
 
 /** @returns undefined if the cluster can have one. `why` completes "Its data need a mirrored volume, …" */
 export const whyNoMirror = (config: ClusterConfig): { readonly why: string; readonly remedy: string } | undefined => {
@@ -36,9 +42,29 @@ export const withMirroredFolders = (config: ClusterConfig): ClusterConfig => {
       .filter(({ folder }) => sync.includes(folder))
       .map((each) => ({ ...each, except: syncOptions.find(({ folder }) => folder === each.folder)?.except }));
     if (mirrored.length === 0) return service;
-    const isCopied = (folder: string): boolean => mirrored.every((each) => each.folder !== folder);
-    const options = syncOptions.filter(({ folder }) => isCopied(folder));
-    return { ...service, mirrored, sync: sync.filter(isCopied), syncOptions: options };
+    return { ...service, mirrored, sync: sync.filter((folder) => mirrored.every((each) => each.folder !== folder)) };
   };
   return { ...config, services: config.services.map(withOwn) };
+};
+
+/** Syncthing goes on with the volumes of these names, and their mirrored volumes stay empty. */
+export const withPreparedVolumes = (config: ClusterConfig, names: readonly string[]): ClusterConfig => {
+  const withCopies = <T extends Pick<ServiceConfig, 'name' | 'server'>>(served: T): T => {
+    const { name, server } = served;
+    if (!names.includes(name) || server?.compose?.stack === undefined) return served;
+    const stack = { ...server.compose.stack, isCopied: true };
+    return { ...served, server: { ...server, compose: { ...server.compose, stack } } };
+  };
+  const withOwn = (service: ServiceConfig): ServiceConfig => {
+    const { mirrored, prepared } = Object.groupBy(service.mirrored ?? [], ({ name }) =>
+      names.includes(name) ? 'prepared' : 'mirrored',
+    );
+    if (prepared === undefined) return service;
+    return { ...service, mirrored, prepared, sync: [...(service.sync ?? []), ...prepared.map(({ folder }) => folder)] };
+  };
+  return {
+    ...config,
+    services: config.services.map(withOwn).map(withCopies),
+    backends: config.backends.map(withCopies),
+  };
 };

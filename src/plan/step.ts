@@ -10,6 +10,7 @@ import type { Unadvised } from './agents/advise.ts';
 /** The waves of an apply, in order. Within a wave, all nodes run their steps at the same time, except in those of `oneByOne`. */
 export const waves = [
   'packages',
+  'move-data',
   'stage',
   'note',
   'shared',

@@ -13,6 +13,7 @@ import type { Resource } from '../formats/cib/model/resources.ts';
 import type { Host } from '../hosts/host.ts';
 import type { Element, Opening, UnitElement } from '../plan/element.ts';
 import type { Change, SomeKind } from '../plan/element-kind.ts';
+import type { Observed } from '../plan/observed.ts';
 import type { Step } from '../plan/step.ts';
 import type { StepContext } from '../work/steps/step-context.ts';
 import type { Compared, Planned } from './compared.ts';
@@ -59,6 +60,16 @@ export interface Installation {
   readonly arbiter?: ArbiterPart;
   /** Checks on the nodes before anything is changed. */
   readonly checks?: readonly Check[];
+  /**
+   * For a change that no rollback may cross, because it moves data. Returns what an apply sets up and confirms first, or undefined if the nodes have that.
+   * A second round follows, with the file's own config.
+   */
+  readonly firstRound?: (config: ClusterConfig, observed: Observed) => ClusterConfig | undefined;
+  /** Returns why a rollback must not cross such a change. @param changes the paths that it would add or remove */
+  readonly refusesRollback?: (
+    changes: Readonly<Record<'add' | 'remove', ReadonlySet<string>>>,
+    hosts: readonly Host[],
+  ) => Promise<readonly Diagnostic[]>;
   /** Differences that a comparison of single elements cannot find. */
   readonly changes?: (compared: Compared) => readonly Change[];
   /** Where data lie that relais has set aside on nodes, now or in an earlier version. `relais status` names each. It holds for every file. */

@@ -2,6 +2,7 @@
 import type { Document } from 'yaml';
 import { unacceptedRisks } from '../../actions/unaccepted-risks.ts';
 import { hasOpenTie } from '../../config/corosync-conf.ts';
+import { whyNoMirror } from '../../config/mirrored-folders.ts';
 import { readConfig } from '../../config/read-config.ts';
 import { set } from './document.ts';
 
@@ -32,16 +33,22 @@ export const keepSharing = (file: Document): readonly string[] => {
 };
 
 /** A restore must not stop for want of a third machine. The files of stacks are not here yet, so each may have data. */
-export const acceptSplitBrain = (file: Document): readonly string[] => {
+export const acceptRisks = (file: Document): readonly string[] => {
   const { config } = readConfig(file.toString(), 'relais.yaml');
-  if (config === undefined || config.accept?.includes('split-brain')) return [];
-  const hasStacks = [...config.services, ...config.backends].some(({ server }) => server?.compose !== undefined);
+  if (config === undefined) return [];
+  const stacks = [...config.services, ...config.backends].filter(({ server }) => server?.compose !== undefined);
   const isAtRisk = unacceptedRisks(config).some(({ name }) => name === 'split-brain');
-  if (!isAtRisk && !(hasStacks && hasOpenTie(config))) return [];
-  set(file, ['accept'], [...(config.accept ?? []), 'split-brain']);
-  return [
-    'The file has accept: [split-brain], because both nodes store data when they lose their connection. Afterwards, replace that line by an arbiter or fence devices.',
-  ];
+  const split = isAtRisk || (stacks.length > 0 && hasOpenTie(config)) ? ['split-brain'] : [];
+  const late = (config.nodes.length > 1 && whyNoMirror(config) !== undefined ? stacks : [])
+    .filter(({ server }) => Object.values(server?.compose?.volumes ?? {}).includes('sync'))
+    .map(({ name }) => `asynchronous-files:${name}`);
+  const added = [...split, ...late].filter((word) => !config.accept?.includes(word));
+  if (added.length > 0) set(file, ['accept'], [...(config.accept ?? []), ...added]);
+  return added.map((word) =>
+    word === 'split-brain'
+      ? 'The file has accept: [split-brain], because both nodes store data when they lose their connection. Afterwards, replace that line by an arbiter or fence devices.'
+      : `The file has accept: [${word}], because these machines can have no mirrored volume. Remove that word when you have two nodes and an arbiter.`,
+  );
 };
 
 /** The application no longer knows what they did after the backup. */

@@ -5,7 +5,7 @@ import { parseIp, sameIp, sameNetwork } from '../../net/ip.ts';
 import type { Store } from '../../subjects/offsite/store-address.ts';
 import { serviceKinds } from '../../subjects/service-kinds.ts';
 import { expandAliases, keysAt, type Path, pathsLike, print, remove, set, textAt, textsLike } from './document.ts';
-import { acceptSplitBrain, keepSharing, pauseJobs } from './first-start.ts';
+import { acceptRisks, keepSharing, pauseJobs } from './first-start.ts';
 import { addressesOf, type NewMachine } from './new-machines.ts';
 import { makeRehearsal } from './rehearsal-file.ts';
 
@@ -66,7 +66,7 @@ export const newFile = (oldText: string, options: NewFileOptions): NewFile => {
   keepPathsInside(file);
   notes.push(
     ...(options.sharedByDefault ? keepSharing(file) : []),
-    ...acceptSplitBrain(file),
+    ...acceptRisks(file),
     ...(options.rehearse ? [] : pauseJobs(file)),
   );
   const moved = placed.flatMap(

@@ -1,4 +1,5 @@
 /** A mirrored folder comes back as a plain one on each machine. The first apply fills the new volume with it. */
+import { firstBytes } from '../../config/volume-size.ts';
 import type { Found } from '../../contracts/restore.ts';
 import { type Diagnostic, warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
@@ -8,9 +9,9 @@ type About = Pick<Found['about'], 'volumes'> & { readonly settings: Pick<Found['
 export const mirroredIn = ({ folders }: About['settings']): readonly string[] =>
   folders.flatMap(({ path, kind }) => (kind === 'mirrored' ? path : []));
 
-/** Bytes for the images, next to the folders: see make_file_system and wanted_size in src/node/relais/volume/. */
+/** Bytes for the images, next to the folders. */
 export const roomForVolumes = ({ settings, volumes }: About): number =>
-  mirroredIn(settings).reduce((sum, path) => sum + 2.125 * 2 ** 30 + 1.5 * (volumes[path]?.bytes ?? 0), 0);
+  mirroredIn(settings).reduce((sum, path) => sum + firstBytes(volumes[path]?.bytes ?? 0), 0);
 
 /** The rest of the site is worth more than a refusal. */
 export const volumesLeftOut = ({ settings, volumes }: About): readonly Diagnostic[] =>

@@ -131,6 +131,8 @@ const essentials = (element: Element): readonly unknown[] => {
       return [element.kind];
     case 'stack':
       return [element.kind, element.service, element.images, element.owner];
+    case 'volume':
+      return [element.kind, element.name];
   }
 };
 

@@ -4,7 +4,7 @@ import { type Command, script } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { serviceWithDoor } from '../../config/door.ts';
-import { mirroredFoldersOf } from '../../config/mirrored-folders.ts';
+import { volumesOf } from '../../config/mirrored-folders.ts';
 import type { Place } from '../../diagnostic/diagnostic.ts';
 import { phpPlace } from '../sessions/php-place.ts';
 import { stackValkeysOf } from '../valkey/of-stacks.ts';
@@ -22,5 +22,5 @@ export const placeOf = (config: ClusterConfig): Place | undefined =>
   phpPlace(config) ??
   config.services.flatMap(({ valkey }) => valkey ?? [])[0] ??
   stackValkeysOf(config)[0]?.place ??
-  mirroredFoldersOf(config)[0]?.place ??
+  volumesOf(config)[0]?.place ??
   serviceWithDoor(config)?.address.place;

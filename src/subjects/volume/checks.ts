@@ -1,23 +1,29 @@
 /** Refuses a node that can't have a mirrored volume, and a change of the file that would leave a stack's data behind. */
 import type { Check } from '../../checks/check.ts';
 import { script, withTimeout } from '../../command/command.ts';
+import { howToAccept } from '../../config/accept.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
-import { mirroredFoldersOf } from '../../config/mirrored-folders.ts';
+import { volumesOf, whyNoMirror } from '../../config/mirrored-folders.ts';
 import { volumeNumber, volumesFolder } from '../../config/stack-names.ts';
-import { type Diagnostic, fault, type Place } from '../../diagnostic/diagnostic.ts';
+import { firstBytes, reserveBytes } from '../../config/volume-size.ts';
+import { type Diagnostic, fault, note, type Place } from '../../diagnostic/diagnostic.ts';
 import { stacksOf } from '../compose/compose.ts';
 import { volumesHome } from './names.ts';
 
-/** A line for the node, then one for each stack. */
+/** Two lines for the node, then one for each stack. `used` has the bytes and the number of files that a new volume gets. */
 const look = `home=$1; shift
 [ -d "$home" ] && disk=$home || disk=/var/lib
 modprobe --dry-run --quiet drbd 2>/dev/null && echo drbd
 echo "free $(df -B1 --output=avail "$disk" | tail -n 1)"
-for name; do
-  if [ -e "$home/$name/data.img" ]; then echo "volume $name"
-  elif [ -e "/srv/volumes/$name/.stfolder" ]; then echo "copied $name"
-  elif [ -n "$(ls -A "/srv/volumes/$name" 2>/dev/null)" ]; then echo "files $name"
+for each; do
+  name=\${each%:*} folder=/srv/volumes/\${each%:*}
+  if grep -qs '"isInUse": true' "$home/$name/copy.json"; then echo "volume $name"; continue
+  elif [ -e "$folder/.stfolder" ]; then echo "copied $name"
+  elif [ -n "$(ls -A "$folder" 2>/dev/null)" ]; then echo "files $name"
   fi
+  [ "$each" = "$name:mirrored" ] || continue
+  [ ! -e "$home/$name/data.img" ] || echo "image $name $(stat -c %s "$home/$name/data.img")"
+  [ ! -d "$folder" ] || echo "used $name $(du -sB1 "$folder" | cut -f 1) $(du -s --inodes "$folder" | cut -f 1)"
 done
 echo end`;
 
@@ -26,7 +32,8 @@ export const volumesFit: Check = {
   title: 'the volumes of the stacks fit the nodes',
   isFor: (config) => stacksOf(config).length > 0,
   run: async ({ config, nodes, options }) => {
-    const ask = withTimeout(script(look, volumesHome, ...stacksOf(config).map(({ name }) => name)), 30_000);
+    const stacks = stacksOf(config).map(({ name, stack }) => `${name}:${stack?.isMirrored ? 'mirrored' : ''}`);
+    const ask = withTimeout(script(look, volumesHome, ...stacks), 600_000);
     const seen = nodes.map(async ({ node, host }) => ({
       host: node.name,
       text: (await host.run(ask, options)).stdout,
@@ -41,76 +48,101 @@ interface Seen {
   readonly text: string;
 }
 
-/** As src/node/relais/volume/disks.py: the first size with its metadata, and what stays free. */
-const [firstBytes, reserveBytes] = [2.125 * 2 ** 30, 2 ** 30];
+const numbersOf = (text: string, start: string): readonly number[] =>
+  text
+    .split('\n')
+    .filter((line) => line.startsWith(`${start} `))
+    .flatMap((line) => line.slice(start.length).trim().split(' ').map(Number));
 
-export const judgeNodes = (config: ClusterConfig, seen: readonly Seen[]): readonly Diagnostic[] => {
-  const folders = mirroredFoldersOf(config);
-  const having = (line: string): readonly string[] =>
-    seen.filter(({ text }) => text.split('\n').includes(line)).map(({ host }) => host);
-  const ofNodes = seen.flatMap(({ host, text }): readonly Diagnostic[] => {
-    const [first, added] = [folders[0], folders.filter(({ name }) => !having(`volume ${name}`).includes(host))];
-    if (first === undefined) return [];
-    const about = { host, place: first.place };
-    if (!having('end').includes(host))
-      return [
-        fault('check/volume-unknown', {
-          ...about,
-          message: `${host} did not say what is in ${first.folder}.`,
-          remedy: 'Run the same command again.',
-        }),
-      ];
-    if (!having('drbd').includes(host)) return [noDrbd(host, first.name, first.place)];
-    const [free, needed] = [Number(/^free +(\d+)$/m.exec(text)?.[1]), added.length * firstBytes + reserveBytes];
-    if (added.length === 0 || free >= needed) return [];
-    const message = `${host} has ${gib(free)} free for ${volumesHome}, and the mirrored volumes need ${gib(needed)} to begin.`;
-    return [
-      fault('check/volume-no-room', {
-        ...about,
-        message,
-        remedy: `Make room, or mount another disk on ${volumesHome}.`,
-      }),
-    ];
+const having = (seen: readonly Seen[], line: string): readonly string[] =>
+  seen.filter(({ text }) => text.split('\n').includes(line)).map(({ host }) => host);
+
+/** The node with the most files decides. */
+const sizeOf = (seen: readonly Seen[], name: string): number =>
+  Math.max(
+    ...seen.map(({ text }) => numbersOf(text, `used ${name}`)).map(([bytes = 0, files]) => firstBytes(bytes, files)),
+  );
+
+export const judgeNodes = (config: ClusterConfig, seen: readonly Seen[]): readonly Diagnostic[] => [
+  ...sameNumbers(config),
+  ...seen.flatMap((node) => judgeNode(config, node, seen)),
+  ...stacksOf(config).flatMap(({ name, place }) => judgeData(config, name, place, seen)),
+];
+
+const judgeNode = (config: ClusterConfig, node: Seen, seen: readonly Seen[]): readonly Diagnostic[] => {
+  const [{ host, text }, [first]] = [node, volumesOf(config)];
+  if (first === undefined) return [];
+  const refuse = (code: string, message: string, remedy: string) => [
+    fault(code, { host, place: first.place, message, remedy }),
+  ];
+  const has = (line: string): boolean => having([node], line).length > 0;
+  const accepted = volumesOf(config).map(({ name }) => `asynchronous-files:${name}`);
+  const otherwise = `To accept that a failover lacks the newest files, ${howToAccept(config.accept, accepted.join(', '))}`;
+  if (!has('end'))
+    return refuse(
+      'check/volume-unknown',
+      `${host} did not say what is in ${first.folder}.`,
+      'Run the same command again.',
+    );
+  if (!has('drbd'))
+    return refuse(
+      'check/no-drbd',
+      `The kernel of ${host} has no DRBD, which the mirrored volume of ${first.name} needs.`,
+      `Boot a kernel of Debian: apt-get install linux-image-amd64. A container can’t have one, so use a virtual machine. In a lab: relais lab up\n${otherwise}`,
+    );
+  const added = volumesOf(config)
+    .filter(({ name }) => !has(`volume ${name}`))
+    .reduce((sum, { name }) => sum + sizeOf(seen, name) - (numbersOf(text, `image ${name}`)[0] ?? 0), 0);
+  const [free = 0] = numbersOf(text, 'free');
+  if (added === 0 || free >= added + reserveBytes) return [];
+  return refuse(
+    'check/volume-no-room',
+    `${host} has ${gib(free)} free for ${volumesHome}, and the mirrored volumes need ${gib(added + reserveBytes)} to begin.`,
+    `Make room, or mount another disk on ${volumesHome}.`,
+  );
+};
+
+const judgeData = (config: ClusterConfig, name: string, place: Place, seen: readonly Seen[]): readonly Diagnostic[] => {
+  const [folder, home] = [volumesFolder(name), `${volumesHome}/${name}`];
+  const [[withVolume], [withCopies], withFiles] = ['volume', 'copied', 'files'].map((word) =>
+    having(seen, `${word} ${name}`),
+  ) as [readonly string[], readonly string[], readonly string[]];
+  const refuse = (host: string | undefined, message: string, remedy: string): readonly Diagnostic[] =>
+    host === undefined ? [] : [fault('check/volume-data-left', { host, place, message, remedy })];
+  if (!volumesOf(config).some((each) => each.name === name))
+    return refuse(
+      withVolume,
+      `The data of ${name} are on a mirrored volume. With this file, it would begin with empty folders.`,
+      `${whyNoMirror(config)?.remedy ?? `Keep a volume with sync, and remove asynchronous-files:${name} from accept.`}
+Or take the data off the volume, while ${name} is down. Remove the stack by an apply, and type on the node that had it:
+  mount -o loop ${home}/data.img /mnt && cp -aT /mnt ${folder} && umount /mnt && rmdir ${folder}/lost+found
+Then type on each node: mv ${home} ${home}.old`,
+    );
+  if (withVolume !== undefined) return [];
+  if (withCopies !== undefined) return [moveNote(config, name, place, seen)];
+  return refuse(
+    withFiles.length < config.nodes.length ? withFiles[0] : undefined,
+    `Only ${withFiles[0]} has files in ${folder}. The new volume gets those of the node that starts ${name} first.`,
+    `Copy that folder to the other node, with its owners: docs/volumes.md#begin-with-existing-data`,
+  );
+};
+
+/** rsync compares about so many files a second, on a slow machine. */
+const filesPerS = 20_000;
+
+const moveNote = (config: ClusterConfig, name: string, place: Place, seen: readonly Seen[]): Diagnostic => {
+  const files = Math.max(...seen.map(({ text }) => numbersOf(text, `used ${name}`)[1] ?? 0));
+  return note('check/volume-move', {
+    place,
+    message: `The files of ${name} move onto a mirrored volume, which takes ${gib(sizeOf(seen, name))} on each node. The apply has two rounds, and ${name} restarts in each. In the second one, its visitors wait about ${Math.ceil(1 + files / filesPerS)} s longer.`,
+    remedy: `The old folders stay until you delete them: docs/volumes.md#move-a-running-stack\nTo keep file replication and its losses, ${howToAccept(config.accept, `asynchronous-files:${name}`)}`,
   });
-  const ofStacks = stacksOf(config).flatMap(({ name, place }) => {
-    const [folder, withVolume, withFiles] = [volumesFolder(name), having(`volume ${name}`), having(`files ${name}`)];
-    const refuse = (host: string | undefined, message: string, remedy: string): readonly Diagnostic[] =>
-      host === undefined ? [] : [fault('check/volume-data-left', { host, place, message, remedy })];
-    if (!folders.some((each) => each.name === name))
-      return refuse(
-        withVolume[0],
-        `The data of ${name} are on a mirrored volume, and without its database server it would begin with empty folders.`,
-        `Keep that server in compose.yaml. To begin without these data, remove the stack by an apply, then type on each node: mv ${volumesHome}/${name} ${volumesHome}/${name}.old`,
-      );
-    if (withVolume.length > 0) return [];
-    return [
-      ...refuse(
-        having(`copied ${name}`)[0],
-        `${folder} is replicated file by file. With a database server, ${name} needs a mirrored volume, and relais does not move a running stack there.`,
-        `Remove the stack by an apply. Then type on each node: rm -r ${folder}/.stfolder\nThe next apply of this file fills the volume with these files.`,
-      ),
-      ...refuse(
-        withFiles.length < config.nodes.length ? withFiles[0] : undefined,
-        `Only ${withFiles[0]} has files in ${folder}. The new volume gets those of the node that starts ${name} first.`,
-        `Copy that folder to the other node, with its owners: docs/volumes.md#begin-with-existing-data`,
-      ),
-    ];
-  });
-  return [...sameNumbers(config), ...ofNodes, ...ofStacks];
 };
 
 const gib = (bytes: number): string => `${(bytes / 2 ** 30).toFixed(1)} GiB`;
 
-const noDrbd = (host: string, name: string, place: Place): Diagnostic =>
-  fault('check/no-drbd', {
-    ...{ host, place },
-    message: `The kernel of ${host} has no DRBD, which the mirrored volume of ${name} needs.`,
-    remedy:
-      'Boot a kernel of Debian: apt-get install linux-image-amd64. A container can’t have one, so use a virtual machine. In a lab: relais lab up',
-  });
-
 const sameNumbers = (config: ClusterConfig): readonly Diagnostic[] =>
-  [...Map.groupBy(mirroredFoldersOf(config), ({ name }) => volumeNumber(name))].flatMap(([port, [first, second]]) =>
+  [...Map.groupBy(volumesOf(config), ({ name }) => volumeNumber(name))].flatMap(([port, [first, second]]) =>
     second === undefined
       ? []
       : fault('check/volume-same-port', {

@@ -11,3 +11,5 @@ export const volumePackages = [
   ...['dmsetup', 'drbd-utils', 'e2fsprogs', 'kmod', 'psmisc', 'python3', 'rsync'],
   ...['wireguard-go', 'wireguard-tools'],
 ];
+
+export const settingsFile = (name: string): string => `/etc/relais/volumes/${name}.json`;

@@ -3,7 +3,7 @@ import { script } from '../../command/command.ts';
 import { entryPoint } from '../../command/node-package.ts';
 import { addressId } from '../../config/address-id.ts';
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
-import { mirroredFoldersOf } from '../../config/mirrored-folders.ts';
+import { mirroredFoldersOf, volumesOf } from '../../config/mirrored-folders.ts';
 import { volumeNumber } from '../../config/stack-names.ts';
 import type { VolumeSettings } from '../../contracts/volume.ts';
 import type { Element, FileElement, Opening } from '../../plan/element.ts';
@@ -16,10 +16,12 @@ import { programFiles } from '../programs.ts';
 import type { Kept, Subject } from '../subject.ts';
 import { beforeMove } from './before-move.ts';
 import { volumesFit } from './checks.ts';
-import { volumePackages, volumeProgram, volumesHome, volumeUnit } from './names.ts';
+import { settingsFile, volumePackages, volumeProgram, volumesHome, volumeUnit } from './names.ts';
+import { firstRound, movesOntoVolumes, refusesRollback } from './onto-volume.ts';
 import { copiedLater } from './risks.ts';
 import { standalone } from './standalone.ts';
 import { status } from './status.ts';
+import { volumeKind } from './volume-kind.ts';
 
 const overruledCopies: Kept = {
   patterns: [`${volumesHome}/*/data.kept-*.img`],
@@ -40,7 +42,11 @@ export const volume: Subject = {
   name: 'volume',
   title: '[mirrored volumes](volumes.md)',
   risks: copiedLater,
-  packages: (config) => (mirroredFoldersOf(config).length === 0 ? [] : volumePackages),
+  kinds: [volumeKind],
+  firstRound,
+  changes: movesOntoVolumes,
+  refusesRollback,
+  packages: (config) => (volumesOf(config).length === 0 ? [] : volumePackages),
   elements: (config, node) => elementsOf(config, node),
   openings: (config, node) => openingsOf(config, node),
   // A bonus, so that the other sites of the address go on where no node has the volume.
@@ -110,7 +116,7 @@ add rule inet relais_ports into_tunnel ip daddr ${tunnelEnd(0)}/30 iifname != { 
 `;
 
 const elementsOf = (config: ClusterConfig, node: NodeConfig): readonly Element[] => {
-  const [folders, other, end] = [mirroredFoldersOf(config), otherThan(config, node), endOf(config, node)];
+  const [folders, other, end] = [volumesOf(config), otherThan(config, node), endOf(config, node)];
   const [first] = folders;
   if (first === undefined) return [];
   const file = (path: string, content: string, origin = first.place): FileElement => {
@@ -128,9 +134,10 @@ const elementsOf = (config: ClusterConfig, node: NodeConfig): readonly Element[]
         lossMs: config.failover.tokenMs + config.failover.consensusMs,
       };
       return [
-        file(`/etc/relais/volumes/${name}.json`, `${JSON.stringify(settings, undefined, 2)}\n`, origin),
+        file(settingsFile(name), `${JSON.stringify(settings, undefined, 2)}\n`, origin),
         file(`/etc/systemd/system/${volumeUnit(name)}`, unitText(name), origin),
         { kind: 'unit', node: node.name, unit: volumeUnit(name), enabled: true, active: true, origin },
+        { kind: 'volume', node: node.name, name, folder, origin },
       ];
     }),
   ];
@@ -138,7 +145,7 @@ const elementsOf = (config: ClusterConfig, node: NodeConfig): readonly Element[]
 
 const openingsOf = (config: ClusterConfig, node: NodeConfig): readonly Opening[] => {
   const from = [tunnelEnd(3 - endOf(config, node))];
-  const ofDrbd = mirroredFoldersOf(config).map(
+  const ofDrbd = volumesOf(config).map(
     ({ name }): Opening => ({ protocol: 'tcp', ports: String(volumeNumber(name)), from }),
   );
   if (ofDrbd.length === 0) return [];
@@ -146,10 +153,15 @@ const openingsOf = (config: ClusterConfig, node: NodeConfig): readonly Opening[]
 };
 
 const inventoryOf = (config: ClusterConfig): Inventory => {
-  const folders = mirroredFoldersOf(config);
+  const folders = volumesOf(config);
   return {
     ...emptyInventory,
-    data: folders.map(({ folder: path, except }) => ({ what: 'the volumes', path, kind: 'mirrored', except })),
+    data: mirroredFoldersOf(config).map(({ folder: path, except }) => ({
+      what: 'the volumes',
+      path,
+      kind: 'mirrored',
+      except,
+    })),
     units: assistants(...folders.map(({ name }) => volumeUnit(name))),
     logs: folders.map(({ name }) => ({ of: `${name}:volume`, units: [volumeUnit(name)], identifiers: [], files: [] })),
     parts: folders.map(({ name, service }): Part => {

@@ -35,6 +35,9 @@ class Etcd:
     def put(self, name: str, text: str) -> None:
         self.ask("put", {"key": self.key(name), "value": encode(text)})
 
+    def delete(self, name: str) -> None:
+        self.ask("deleterange", {"key": self.key(name)})
+
     def put_if_unchanged(self, name: str, revision: int, text: str) -> bool:
         unchanged = {"key": self.key(name), "target": "MOD", "result": "EQUAL", "mod_revision": revision}
         put = {"key": self.key(name), "value": encode(text)}

@@ -19,10 +19,18 @@ if TYPE_CHECKING:
     from relais.compose.stack import Stack
 
 
+def switch_to_volume(stack: Stack) -> None:
+    """Only before the first container of a run starts. An apply may have filled the volume."""
+    if stack.has_volume() and not stack.is_mirrored():
+        done = attempt(f"{PROGRAMS}/volume", "switch", stack.service)
+        if done.code != 0:
+            log(f"could not move onto its volume: {done.error}")
+
+
 def await_volume(stack: Stack) -> bool:
     """Returns False if the stack ends before. A hand-over has mounted its mirrored volume, but an apply has not."""
     logged = ""
-    while stack.is_mirrored() and stack.volumes == f"{VOLUMES}/{stack.service}":
+    while stack.has_volume() and stack.volumes == f"{VOLUMES}/{stack.service}":
         done = attempt(f"{PROGRAMS}/volume", "take", stack.service)
         if done.code == 0:
             break

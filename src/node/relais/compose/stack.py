@@ -107,6 +107,7 @@ class Stack:
         self.note_failures()
         if not await_volume(self):
             return
+        self.queue_packets()
         self.await_owners(20)
         # Where files keep their owners, a new volume is for a container that writes it.
         readers = [each for each in names if "writes" not in self.containers[each].facts]
@@ -125,6 +126,10 @@ class Stack:
         self.may_start.set()
 
     def is_mirrored(self) -> bool:
+        """False while Syncthing still copies its folder: see volume/switch.py"""
+        return self.has_volume() and not os.path.exists(f"{VOLUMES}/{self.service}/.stfolder")
+
+    def has_volume(self) -> bool:
         return "volumeNumber" in self.facts and is_cluster_node()
 
     def queue_packets(self) -> None:

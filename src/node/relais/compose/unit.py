@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 
 from relais.compose.move.before_move import Request
 from relais.compose.network.commit import end_queue
+from relais.compose.new_volumes import switch_to_volume
 from relais.compose.places import DEFINITIONS, is_cluster_node
 from relais.compose.stack import Stack, is_stopped
 from relais.system.files import remove
@@ -44,6 +45,7 @@ def keep_running(service: str) -> None:
     if follower and not follower.await_address(stack.follow_requests):
         return
     with stack.waiting_room() if follower else nullcontext():
+        switch_to_volume(stack)
         stack.start(stack.containers)
         stack.await_answer()
     stack.hold(is_held=stack.ending.is_set())

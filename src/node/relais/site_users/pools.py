@@ -4,8 +4,7 @@ import glob
 import os
 import re
 import signal
-import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
@@ -15,6 +14,7 @@ from relais.site_users.pool_files import FINISH_S, INHERIT, INHERIT_TEXT, SHARED
 from relais.site_users.sessions import make_folder
 from relais.system.files import read_text
 from relais.system.process import Failed
+from relais.system.waiting import wait_until
 
 
 def provide(pools: list[tuple[Site, str]]) -> None:
@@ -58,7 +58,7 @@ def remove(site: Site) -> None:
         link.unlink(missing_ok=True)
         link.symlink_to(SHARED_SOCKET)
         link.replace(path)
-    _await(FINISH_S, lambda: not _connections(site))
+    wait_until(lambda: not _connections(site), FINISH_S, 0.01)
     for unit in filter(is_active, (unit_of(site, "socket"), unit_of(site))):
         call("systemctl", "stop", unit)
     for file in (Path("/etc/systemd/system/sockets.target.wants", unit_of(site, "socket")), *files_of(site, SHARED)):
@@ -77,9 +77,9 @@ def paused(site: Site) -> Iterator[None]:
         _freeze(master)
         workers = [int(pid) for pid in os.listdir("/proc") if pid.isdigit() and _stat(int(pid))[1] == str(master)]
         # After SIGQUIT, a worker drops a request that it has not read yet. So it is only for those that never rest.
-        _await(2, lambda: sum(_end_if_idle(worker, site) for worker in workers) == len(workers))
+        wait_until(lambda: sum(_end_if_idle(worker, site) for worker in workers) == len(workers), 2, 0.01)
         _signal(workers, signal.SIGQUIT)
-        _await(FINISH_S, lambda: all(_stat(worker)[0] == "Z" for worker in workers))
+        wait_until(lambda: all(_stat(worker)[0] == "Z" for worker in workers), FINISH_S, 0.01)
         _signal(workers, signal.SIGKILL)
         yield
     finally:
@@ -101,7 +101,7 @@ def _connections(site: Site) -> list[str]:
 
 def _freeze(pid: int) -> None:
     _signal([pid], signal.SIGSTOP)
-    _await(1, lambda: _stat(pid)[0] in "TZ")
+    wait_until(lambda: _stat(pid)[0] in "TZ", 1, 0.01)
 
 
 def _signal(pids: list[int], number: int) -> None:
@@ -116,9 +116,3 @@ def _stat(pid: int) -> list[str]:
         return Path(f"/proc/{pid}/stat").read_bytes().rpartition(b")")[2].decode().split()[:2]
     except OSError:
         return ["Z", ""]
-
-
-def _await(seconds: float, is_done: Callable[[], bool]) -> None:
-    end = time.monotonic() + seconds
-    while not is_done() and time.monotonic() < end:
-        time.sleep(0.01)

@@ -5,8 +5,8 @@ import shutil
 import tempfile
 
 from relais.system.process import Options, attempt, start
+from relais.system.waiting import wait_until
 from relais.valkey.machine import installed_name
-from relais.valkey.servers import wait_for
 
 # The admin may have typed a relative path.
 IN_PLACE = Options(cwd=None)
@@ -35,7 +35,7 @@ def open_kept(path: str, command: list[str]) -> int:
 
         with start(f"{name}-server", *options, "--save", "", "--appendonly", "no") as server:
             try:
-                wait_for(lambda: server.poll() is not None or has_loaded(), 600)
+                wait_until(lambda: server.poll() is not None or has_loaded(), 600)
                 return start(*client, *command, stdin=None, options=IN_PLACE).wait()
             finally:
                 server.terminate()

@@ -5,9 +5,10 @@ import time
 from dataclasses import dataclass, field
 
 from relais.clients.valkey import Refused, Server, WrongPassword
+from relais.system.waiting import wait_until
 from relais.valkey.history import advance, is_better
 from relais.valkey.machine import NOWHERE, Machine
-from relais.valkey.servers import ServerState, copy_from, look_at, pass_on, record, start_writes, stop_writes, wait_for
+from relais.valkey.servers import ServerState, copy_from, look_at, pass_on, record, start_writes, stop_writes
 
 # A server that has just started waits so long for nodes that do not answer: they may be starting, too.
 PATIENCE_S = 5
@@ -95,7 +96,7 @@ def take_from(machine: Machine, own: Server, node: str, wait_s: float) -> bool:
         def is_online() -> bool:
             return machine.name in online_copies(machine, look_at(node, server))
 
-        if not wait_for(lambda: own.info().get("master_link_status") == "up" and is_online(), wait_s):
+        if not wait_until(lambda: own.info().get("master_link_status") == "up" and is_online(), wait_s):
             return False
         return pass_on(machine, server, look_at(machine.name, own))
 

@@ -2,12 +2,12 @@
 
 import os
 import re
-import time
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
 
 from relais.clients.valkey import Refused, Server
+from relais.system.waiting import wait_until
 from relais.valkey.history import (
     TAKEOVER_S,
     History,
@@ -65,15 +65,6 @@ def look_at(node: str, server: Server) -> ServerState:
     return ServerState(node, info, read_history(server, info), server.password)
 
 
-def wait_for(condition: Callable[[], bool], seconds: float) -> bool:
-    end = time.monotonic() + seconds
-    while not condition():
-        if time.monotonic() > end:
-            return False
-        time.sleep(0.02)
-    return True
-
-
 # ---- Accepting writes ----
 
 
@@ -113,7 +104,7 @@ def pass_on(machine: Machine, server: Server, to: ServerState) -> bool:
         machine.note(f"Valkey can't pass its task on to {to.node}: {error}")
         return False
     # The server's own limit does not cover its connection to the copy.
-    if not wait_for(lambda: server.info()["master_failover_state"] == "no-failover", 8):
+    if not wait_until(lambda: server.info()["master_failover_state"] == "no-failover", 8):
         server.ask("FAILOVER", "ABORT")
     return server.info()["role"] == "slave"
 
@@ -130,7 +121,7 @@ def copy_from(machine: Machine, own: Server, source: ServerState) -> None:
     try:
         own.ask("REPLICAOF", machine.link_host, machine.ports[source.node])
         # The server tries once a second.
-        wait_for(lambda: is_copying(own.info()), 2)
+        wait_until(lambda: is_copying(own.info()), 2)
     finally:
         forbid_connection(own)
 

@@ -6,5 +6,6 @@
     disks.py    preallocated files, as block devices
 
 record.py has the arbiter's record of the complete copies, and rule.py decides who may change it.
+fill.py gives a new volume its first files, and switch.py does so for a stack that runs.
 See docs/decisions/volumes.md
 """

@@ -1,11 +1,12 @@
 """The commands of /usr/local/lib/relais/volume.
 
   volume watch NAME             runs all the time, on both nodes
-  volume take NAME              mounts it here, if this node's copy is complete
+  volume take NAME [BYTES]      mounts it here, if this node's copy is complete. A new one gets room for BYTES
   volume release NAME           unmounts it, so that the other node can take it
   volume snapshot NAME FOLDER   shows this node's copy in that folder, prints a line, and ends with its input
   volume alone NAME             for DRBD: takes the other node out of the record
   volume recover NAME           for `relais recover`: this node's copy counts, unless a member has a complete one
+  volume fill|switch|filled NAME   for `relais apply`: see switch.py
 """
 
 import os
@@ -28,8 +29,12 @@ def main() -> None:
                 from relais.volume.watch import Watcher
 
                 Watcher(Volume(name)).run()
-            case ["take", name]:
-                mount.take(Volume(name))
+            case ["take", name, *room]:
+                mount.take(Volume(name), *map(int, room))
+            case ["fill" | "switch" | "filled" as verb, name]:
+                from relais.volume.switch import VERBS
+
+                VERBS[verb](Volume(name))
             case ["release", name]:
                 mount.release(Volume(name))
             case ["snapshot", name, folder]:

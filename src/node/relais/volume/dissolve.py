@@ -16,7 +16,7 @@ from contextlib import suppress
 from relais.system.files import remove, sync_path, write_file
 from relais.system.paths import PROGRAMS
 from relais.system.process import Failed, run, succeeds
-from relais.volume import disks, mount
+from relais.volume import disks, fill, mount
 from relais.volume.drbd import TUNNEL, TUNNEL_UNIT, Drbd, configuration_file, read_drbd
 from relais.volume.places import HOME, Volume
 from relais.volume.record import load_own
@@ -43,6 +43,8 @@ def check(names: list[str]) -> None:
         raise Failed(f"Only in the {where}, {differing[0]} has a mirrored volume.\nUse the compose.yaml that runs.")
     waiting = [volume for volume in map(Volume, names) if not is_copied(volume)]
     for volume in waiting:
+        if fill.is_replicated_folder(volume):
+            raise Failed(f"{volume.folder} is on its way to a mirrored volume.\nFinish that first: relais apply")
         refuse_incomplete(volume)
     # The draft of a run that was cut off is deleted first.
     refuse_without_room([volume for volume in waiting if not os.path.exists(draft_of(volume))])
@@ -108,7 +110,7 @@ def keep(names: list[str]) -> None:
             for mark in copied_marks(volume):
                 write_file(mark, "")
         if os.path.exists(draft_of(volume)):
-            mount.set_folder_aside(volume)
+            fill.set_folder_aside(volume)
             os.rename(draft_of(volume), volume.folder)
             sync_path(os.path.dirname(volume.folder))
         end_queue(volume)
@@ -140,11 +142,10 @@ def is_copied(volume: Volume) -> bool:
 
 
 def copy_image(volume: Volume) -> None:
-    """A volume that never had a file system has nothing to copy."""
+    """A volume that was never in use has nothing to copy."""
     image, source, draft = disks.image_of(volume, "data"), f"{volume.run}/image", draft_of(volume)
-    with open(image, "rb") as file:
-        if not any(file.read(4096)) and not load_own(volume).record.is_in_use:
-            return
+    if fill.read_label(image) in (None, fill.UNFINISHED) and not load_own(volume).record.is_in_use:
+        return
     os.makedirs(source, exist_ok=True)
     os.makedirs(os.path.dirname(draft), exist_ok=True)
     run("mount", "-t", "ext4", "-o", "loop,noatime,nodev", image, source)

@@ -26,6 +26,8 @@ class Volume:
         self.resource, self.device = f"relais-{name}", f"/dev/drbd{self.settings['number']}"
         self.home, self.run = f"{HOME}/{name}", f"{VOLUMES}/{name}"
         self.muted, self.state_file = f"{self.run}/muted", f"{self.run}/state"
+        # A new file system is mounted there while it is filled.
+        self.draft = f"{self.run}/draft"
         # Has the folder in which a snapshot is mounted.
         self.shown_file = f"{self.run}/shown"
         os.makedirs(self.run, mode=0o700, exist_ok=True)

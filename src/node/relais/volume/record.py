@@ -91,6 +91,12 @@ class Arbiter:
     def note_generation(self, generation: int) -> None:
         self.etcd.put(f"generation/{self.node}", str(generation))
 
+    def forget(self, *, is_last: bool) -> None:
+        """A later volume of this name begins anew. If this one comes back, its nodes write the record again."""
+        self.etcd.delete(f"generation/{self.node}")
+        if is_last:
+            self.etcd.delete("record")
+
 
 def load_own(volume: Volume) -> Own:
     found = read_json(f"{volume.home}/copy.json", {})

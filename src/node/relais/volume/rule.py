@@ -11,6 +11,8 @@ from relais.volume.drbd import Drbd
 from relais.volume.record import Own, Record, Stored
 
 UP_TO_DATE, FAILED = "UpToDate", ("Failed", "Diskless")
+# The file system has an inode for each so many bytes.
+INODE_BYTES = 8192
 
 
 def newest(stored: Stored, own: Own) -> Record:
@@ -62,6 +64,11 @@ def may_answer(node: str, peer: str, record: Record, drbd: Drbd) -> bool:
     """DRBD acknowledges writes that a failed disk lacks. That copy looks current after a reboot."""
     disks = {node: drbd.disk, peer: drbd.peer_disk}
     return not any(disks.get(name) in FAILED for name in record.complete)
+
+
+def first_size(used: int, files: int) -> int:
+    """src/config/volume-size.ts has the same."""
+    return GIB * (2 + max(used, files * INODE_BYTES) * 3 // 2 // GIB)
 
 
 def wanted_size(size: int, free: int) -> int:

@@ -18,12 +18,13 @@ from relais.system.package import Inputs
 from relais.system.process import PIPE, Failed, Process, run, start, succeeds
 from relais.system.quorum import Quorum
 from relais.system.wireguard import NODE_KEY
-from relais.volume import disks, mount, rule
+from relais.volume import disks, fill, mount, rule
 from relais.volume.alone import PATIENCE_S, go_alone
 from relais.volume.copy import Copy
 from relais.volume.drbd import TUNNEL, Drbd, configuration_file, configure, drbdadm, has_tunnel, keep_tunnel, read_drbd
 from relais.volume.hold import Hold
 from relais.volume.places import CUT_OFF, RELEASED, Volume
+from relais.volume.switch import end_replication
 
 LOOK_S, BUSY_S = 2, 0.5
 # Corosync may wait 4 s for the arbiter's vote.
@@ -131,8 +132,10 @@ class Watcher:
             # DRBD would make it wait until a promotion has ended, and answer nobody meanwhile.
             with suppress(BlockingIOError), self.volume.lock("mount", waits=False):
                 self.copy.connect(self.drbd)
-        if self.copy.own.record.is_in_use and self.drbd.peer_role == "Primary":
-            mount.set_folder_aside(self.volume)
+        if self.copy.own.record.is_in_use and "Primary" in (self.drbd.role, self.drbd.peer_role):
+            end_replication(self.volume)
+            if self.drbd.peer_role == "Primary":
+                fill.set_folder_aside(self.volume)
 
     def is_muted(self) -> bool:
         return os.path.exists(self.volume.muted)
@@ -215,10 +218,15 @@ class Watcher:
             return
         self.publish(is_complete=False)
         remove(volume.state_file)
+        # Otherwise only this node may be leaving the cluster.
+        is_last = self.drbd.is_primary() or (self.drbd.is_connected() and self.drbd.peer_role != "Primary")
         mount.release(volume)
         drbdadm(volume, "down")
         with suppress(OSError):
-            self.copy.count()
+            if self.is_removed():
+                self.copy.arbiter.forget(is_last=is_last)
+            else:
+                self.copy.count()
         with suppress(Failed):
             disks.detach(volume)
         remove(configuration_file(volume))

@@ -84,8 +84,8 @@ export const noQuorum: Find = ({ answers, config }, judged) => {
     ];
   }
   const isArbiterLost = arbiter?.nodes.some(({ state }) => state === 'votes') === false;
-  // A database needs a third vote.
-  const withoutArbiter = config.services.some(({ databases }) => databases !== undefined)
+  // A database needs a third vote, and a mirrored volume its record.
+  const withoutArbiter = config.services.some(({ databases, mirrored }) => (databases ?? mirrored) !== undefined)
     ? `write another machine under arbiter in ${config.file}`
     : `remove arbiter from ${config.file}${config.accept?.includes('split-brain') ? '' : ', add the line accept: [split-brain]'}`;
   const lost = [...missing, ...(isArbiterLost ? [`the arbiter ${arbiter.host}`] : [])];

@@ -133,7 +133,7 @@ def check_image(container: Container) -> None:
     """Finds what only the image says: folders with data, its user, and whether it is a database server."""
     facts, name = container.facts, container.name
     (image,) = json.loads(podman.run("image", "inspect", facts["pin"]))
-    if not container.stack.is_mirrored():
+    if not container.stack.has_volume():
         check_server_files(image["Config"], facts)
     kept = [each["to"] for each in facts["mounts"]]
     kept += [each.split("=")[1].split(":")[0] for each in facts["options"] if each.startswith("--tmpfs=")]
