@@ -61,7 +61,9 @@ const judge = (folder: CopiedFolder, seen: SeenByNode, place: Place): readonly D
   const owner = ownerOf(folder, seen);
   const found = [...seen].flatMap(([host, { folders }]) => {
     const there = folders.get(path);
-    const isSettled = changesOwner(folder, seen.get(host)) || ('isOwner' in folder.program && there !== undefined && (there.user !== 'root' || wasMirrored(there)));
+    const isSettled =
+      changesOwner(folder, seen.get(host)) ||
+      ('isOwner' in folder.program && there !== undefined && (there.user !== 'root' || wasMirrored(there)));
     return there === undefined
       ? []
       : judgeFolder({ path, host, there, place }, owner.kind === 'user' && !isSettled ? owner.user : '');

@@ -41,7 +41,7 @@ export const firstApplyOnVolume: StoryEvent = {
 };
 
 /** The dead node's disk does not count. */
-const expectAllOn = async (scene: Scene, survivor: string): Promise<void> => {
+export const expectAllOn = async (scene: Scene, survivor: string): Promise<void> => {
   const all = scene.nodes;
   scene.nodes = [survivor];
   for (const [at, visitors] of scene.visitors.entries())

@@ -5,9 +5,9 @@ import { stackSite } from './stack.ts';
 import { probeOfTable } from './tables.ts';
 import { uploadsIn } from './uploads.ts';
 
-/** Runs a script in the folder with the volumes of `app`. A server that relais has left has no snapshots. */
+/** Runs a script in the folder with the volumes of `app`. A plain folder has no snapshots. */
 const inCopy = (script: string): string => `set -e; top=$(mktemp -d); trap 'cd /; rm -rf --one-file-system "$top"' EXIT
-if [ -e /etc/relais/volumes/app.json ]; then
+if [ -e /etc/relais/volumes/app.json ] && [ ! -e /srv/volumes/app/.stfolder ]; then
   mkfifo "$top/in" "$top/out"
   /usr/local/lib/relais/volume snapshot app "$top/copy" <"$top/in" >"$top/out" &
   exec 3>"$top/in"; read -r _ <"$top/out"

@@ -72,7 +72,7 @@ def switch(volume: Volume) -> None:
 def confirm(volume: Volume) -> None:
     if not fill.is_in_use(volume):
         mount.release(volume)
-        raise Failed(f"{volume.name} still uses its folder, and has lost nothing. To see why: relais logs {volume.name}")
+        raise Failed(f"{volume.name} still uses its folder. Nothing is lost. To see why: relais logs {volume.name}")
 
 
 def end_replication(volume: Volume) -> None:
