@@ -14,4 +14,4 @@ services:
     compose:
       file: ./compose.yaml
       volumes: { uploads: sync, cache: no }
-      writes-as: { app: root } # it runs as an ordinary user then, which also works on Debian 12
+      writes-as: { app: root } # it runs as an ordinary user then

@@ -7,6 +7,7 @@ import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
 import { hostOfLab, runOn } from '../../src/extras/lab/log-in.ts';
 import { makeStoreAccount, storeHome } from '../../src/subjects/offsite/arbiter-store.ts';
 import { labForTests } from '../support/lab-for-tests.ts';
+import { inCopy } from '../support/probes/mirrored.ts';
 import { adminOf, patiently } from './admin.ts';
 import { prepareNode } from './compose/overlap-site.ts';
 import { openBrowser } from './packaged/browser.ts';
@@ -37,7 +38,7 @@ done`;
 
 /** A lab with an admin's folder, and the cases that hold however the shop of 100ab147 has come there. */
 const shopIn = (name: string, engine: keyof typeof queries) => {
-  const { lab } = labForTests({ name, nodes: [...nodes, 'arbiter'], hosts: 'both-databases-and-stacks' });
+  const { lab } = labForTests({ name, nodes: [...nodes, 'arbiter'], hosts: 'both-databases-and-volumes', volumes: true });
   const top = mkdtempSync(path.join(tmpdir(), 'relais-stored-'));
   const folder = path.join(top, 'shop');
   const { on, relais, status } = adminOf(lab, () => folder);
@@ -62,8 +63,9 @@ const shopIn = (name: string, engine: keyof typeof queries) => {
   const hasAllElse = (...warnings: readonly string[]): void => {
     it('has the uploads, their SQLite database and the volume of the stack, with their owners', async () => {
       const list = 'for file; do echo $(stat -c %u "$file") $(cat "$file"); done';
-      const files = ['/var/www/uploads/2026/a.jpg', '/srv/volumes/notes/files/note.txt'];
-      await expectOnBoth(list, ['33 picture', '1500 first note'], ...files);
+      await expectOnBoth(list, ['33 picture'], '/var/www/uploads/2026/a.jpg');
+      await expectOnBoth(inCopy(list, 'notes'), ['1500 first note'], 'files/note.txt');
+      await expectOnBoth('grep -o "isInUse.: true" /var/lib/relais-volumes/notes/copy.json', ['isInUse": true']);
       await expectOnBoth('ls /var/www/uploads', ['2026', 'guests.db']);
       await expectOnBoth('sqlite3 -readonly /var/www/uploads/guests.db "SELECT name FROM guests"', ['Ada']);
       expect(await (await fetch(`http://${free(101)}:8080/note.txt`)).text()).toBe('first note\n');

@@ -64,7 +64,7 @@ const longForm = z.strictObject({
       ),
       z.union([answer, longAnswer]),
     ),
-    'An answer for each volume. sync: it is replicated between the nodes. no: it may be lost, like a cache. copy: a folder of settings next to the file, which an apply copies to the nodes.',
+    'An answer for each volume. sync: it is mirrored between the nodes. no: it may be lost, like a cache. copy: a folder of settings next to the file, which an apply copies to the nodes.',
     { media: 'sync', cache: 'no' },
   ).optional(),
   'writes-as': described(

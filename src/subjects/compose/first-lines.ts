@@ -100,7 +100,7 @@ export const firstLines = (file: string, shown: string, disk: Disk, newStack?: N
     ...Object.entries(volumes).map(
       ([key, answer]) => `    ${plain(key)}: ${written(key, answer)} # ${meanings[answer]}`,
     ),
-    ...(asAny.length === 0 ? [] : ['  writes-as: # any: it may run as root. That needs Debian 13']),
+    ...(asAny.length === 0 ? [] : ['  writes-as: # any: it may run as root']),
     ...asAny.map((name) => `    ${plain(name)}: any`),
   ];
   const inOneLine =

@@ -79,11 +79,13 @@ describe('relais check', () => {
     ['a full disk', `${fit}end`, `drbd\nfree ${2 ** 31}\nend`, ['check/volume-no-room web2']],
     ['no answer', '', `${fit}end`, ['check/volume-unknown web1']],
     ['files on one node', `${fit}end`, `${fit}files shop\nend`, ['check/volume-data-left web2']],
+    ['a stack that runs on Syncthing', `${fit}copied shop\nend`, `${fit}copied shop\nend`, ['check/volume-move undefined']],
+    ['files that fit', `${fit}files shop\nused shop ${2 ** 33} 9\nend`, `${fit}files shop\nend`, []],
     [
-      'a stack that runs on Syncthing',
-      `${fit}copied shop\nend`,
-      `${fit}copied shop\nend`,
-      ['check/volume-data-left web1'],
+      'small files that do not fit, on either node',
+      `${fit}files shop\nused shop ${2 ** 33} 2000000\nend`,
+      `${fit}files shop\nimage shop ${2 ** 34}\nend`,
+      ['check/volume-no-room web1'],
     ],
   ])('judges %s', (_, first, second, codes) => {
     expect(codesOf(mirrored(), first, second)).toEqual(codes);

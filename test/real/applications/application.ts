@@ -1,5 +1,6 @@
 /** What the story needs to know of an application, and the probes that follow from it. All scripts are for `sh -e`. */
 import type { Scene } from '../../stories/scene.ts';
+import { inCopy } from '../../support/probes/mirrored.ts';
 import { copiedWithinMs, linesOn, makeText, type Probe, textValue } from '../../support/probes/probe.ts';
 import { ask } from '../../support/probes/request.ts';
 import type { WorkProbe } from '../../support/probes/work/work-probe.ts';
@@ -15,8 +16,9 @@ export interface Application {
   /** After it: accounts and repositories, as the application's manual makes them. */
   readonly setUp: (scene: Scene) => Promise<unknown>;
   readonly probes: readonly Probe[];
-  /** Its data on a node. */
+  /** Its data on a node. For a stack, below `$copy`: a snapshot of the node's copy of its volume. */
   readonly folder: string;
+  readonly stack?: string;
   /** The application's own check. It runs in a copy of the folder, because some checks write or repair. */
   readonly check: string;
   /** Runs on the client, in an empty folder: a new user fetches the data. */
@@ -39,16 +41,21 @@ interface Scripts {
   /** Runs on a node, in an empty folder. Prints KEY:VALUE for each item. */
   readonly list: string;
   readonly isAppendOnly?: true;
+  /** It is on a mirrored volume, so a power cut may cost nothing. */
+  readonly stack?: string;
 }
 
-export const probeOf = ({ name, write, list, isAppendOnly }: Scripts): Probe => {
+const onNode = (script: string, stack: string | undefined): string =>
+  stack === undefined ? `${inEmptyFolder}\n${script}` : inCopy(`${inEmptyFolder}\n${script}`, stack);
+
+export const probeOf = ({ name, write, list, isAppendOnly, stack }: Scripts): Probe => {
   const script = `${inWorkingCopy}\n${write}\necho "$node" >"$top.node"`;
   const probe: Probe = {
     name,
     isAppendOnly,
     pages: {},
     packages: [],
-    mayLoseMs: copiedWithinMs,
+    mayLoseMs: stack === undefined ? copiedWithinMs : 0,
     make: makeText,
     runClient: async (site, act, { key, value }) => {
       // Clients do not say which node has answered them, so nginx is asked.
@@ -61,7 +68,7 @@ export const probeOf = ({ name, write, list, isAppendOnly }: Scripts): Probe => 
       );
     },
     read: async (lab, node) =>
-      (await linesOn(lab, node, `${inEmptyFolder}\n${list}`)).map((line) => {
+      (await linesOn(lab, node, onNode(list, stack))).map((line) => {
         const [key = '', text = ''] = line.trim().split(':');
         return { key, ...textValue(text) };
       }),
@@ -69,16 +76,16 @@ export const probeOf = ({ name, write, list, isAppendOnly }: Scripts): Probe => 
   return probe;
 };
 
-export const checkOf = ({ name, folder, check, fetch }: Application): WorkProbe => ({
+export const checkOf = ({ name, folder, stack, check, fetch }: Application): WorkProbe => ({
   name,
   watch: (site) => async () => {
     const run = (host: string, script: string): Promise<readonly string[]> =>
-      linesOn(site.lab, host, `${inEmptyFolder}\n${script}`).then(
+      linesOn(site.lab, host, script).then(
         () => [],
         ({ message }: Error) => [`${name} on ${host}: ${message}`],
       );
-    const onNodes = site.nodes.map((node) => run(node, `cp -a ${folder} copy; cd copy\n${check}`));
-    return (await Promise.all([...onNodes, run('client', fetch)])).flat();
+    const onNodes = site.nodes.map((node) => run(node, onNode(`cp -a ${folder} copy; cd copy\n${check}`, stack)));
+    return (await Promise.all([...onNodes, run('client', `${inEmptyFolder}\n${fetch}`)])).flat();
   },
 });
 

@@ -4,6 +4,7 @@ import { expect } from 'vitest';
 import { fire } from '../../stories/events/losses.ts';
 import { apply, writeVersion } from '../../stories/events/planned.ts';
 import { quickenStore } from '../../stories/events/quick-store.ts';
+import { expectAllOn as expectDataOn } from '../../stories/events/volume.ts';
 import type { Scene } from '../../stories/scene.ts';
 import type { Site } from '../../stories/site.ts';
 import { type StoryEvent, tell } from '../../stories/story.ts';
@@ -22,16 +23,15 @@ const applications = [...behindNginx, subversion];
 const site: Site = {
   name: 'applications',
   debian: '13',
-  hosts: 'both-databases-and-stacks',
+  hosts: 'both-databases-and-volumes',
   engines: [],
   services: [behindNginx.flatMap(({ probes }) => probes), subversion.probes],
   // A push or an `npm publish` takes most of a second of processor time. Before a power cut they come faster.
   writeEveryMs: 10_000,
   isCheckedAtRest: true,
-  // Writes of a lost node's last moment that clash with newer ones: rows of SQLite, and Verdaccio's list of versions.
+  // Rows of SQLite from a lost node's last moment that clash with newer ones, in a folder that Syncthing copies.
   // Nobody attends to them here. The probes still miss each write that is older than a cut may cost.
-  mayReport: ({ code, message }) =>
-    code === 'status/entries-kept' || (code === 'status/changed-twice' && message.includes('package.sync-conflict')),
+  mayReport: ({ code }) => code === 'status/entries-kept',
   work: [oneHolder, ...applications.map(checkOf)],
   files: ({ web1, web2, arbiter, addresses }) => ({
     ...Object.fromEntries(applications.flatMap(({ files }) => Object.entries(files))),
@@ -40,7 +40,6 @@ const site: Site = {
 nodes: { web1: ${web1}, web2: ${web2} }
 arbiter: ${arbiter}
 fencing: none
-accept: [asynchronous-files:git, asynchronous-files:npm]
 failover: patient
 backups: arbiter
 services:
@@ -51,7 +50,7 @@ services:
       packages: [git]
       sites:
         ${siteName}: { conf: ./node.conf }
-        git.test: { compose: { file: ./gitea/compose.yaml, volumes: { data: sync }, writes-as: { server: any } } }
+        git.test: { compose: { file: ./gitea/compose.yaml, volumes: { data: sync } } }
         npm.test: { compose: { file: ./verdaccio/compose.yaml, volumes: { data: sync } } }
         calendar.test: { proxy: "http://127.0.0.1:5232" }
         fossil.test: { proxy: "http://127.0.0.1:8081" }
@@ -103,14 +102,15 @@ const expectAllOn = async (scene: Scene, node: string): Promise<void> => {
   for (const address of scene.addresses) expect(await holdersOf(scene, address), address).toEqual([node]);
 };
 
-/** Each application has to accept writes again before the lost node returns. */
+/** Each application has to accept writes again before the lost node returns. The stacks have to have all they acknowledged by then. */
 const powerCut = (last: Application, at: number): StoryEvent => ({
   name: `power cut ${at + 1}`,
   happen: async (scene) => {
-    const { active } = await scene.roles();
+    const { active, spare } = await scene.roles();
     await expectAllOn(scene, active);
     await scene.fail([active], () => whileAllWrite(scene, last, () => scene.inLab('power', 'off', active)));
     await scene.untilStored(1);
+    await expectDataOn(scene, spare, [...gitea.probes, ...verdaccio.probes]);
     await scene.powerOn(active);
   },
 });
@@ -133,4 +133,7 @@ const whileAllWrite = async (scene: Scene, last: Application, work: () => Promis
 const storeWith = ({ visitors }: Scene, application: Application): Promise<unknown> =>
   Promise.all(application.probes.map(async (probe) => visitors[application === subversion ? 1 : 0]?.store(probe, 0)));
 
-tell(site, [firstApply, move, ...applications.map(powerCut), fire]);
+/** RELAIS_RUNS repeats the power cuts. */
+const cuts = Array.from({ length: Number(process.env.RELAIS_RUNS ?? 1) }, () => applications).flat();
+
+tell(site, [firstApply, move, ...cuts.map(powerCut), fire]);

@@ -3,7 +3,7 @@ import { pinsOf } from '../../../src/subjects/compose/images.ts';
 import { type Application, password, probeOf } from './application.ts';
 import { fromCondaForge, makeImage } from './downloads.ts';
 
-const folder = '/srv/volumes/git/data';
+const [stack, folder] = ['git', '$copy/data'];
 const repository = 'data/gitea-repositories/ann/notes.git';
 const url = `http://ann:${password}@git.test`;
 const api = `curl -sS --fail-with-body -H "Authorization: token $(cat /root/gitea-token)" http://git.test/api/v1`;
@@ -31,6 +31,7 @@ volumes: { data: }
 `;
 
 const pushes = probeOf({
+  stack,
   name: 'gitea-pushes',
   write: `[ -d .git ] || git clone -q ${url}/ann/notes.git .
 if [ $act = delete ]; then rm $key; else echo $value >$key; fi
@@ -39,6 +40,7 @@ git add -A; git -c user.name=Ann -c user.email=ann@git.test commit -qm "$act $ke
 });
 
 const issues = probeOf({
+  stack,
   name: 'gitea-issues',
   isAppendOnly: true,
   write: `${api}/repos/ann/notes/issues -d title=$key -d body=$value`,
@@ -63,6 +65,7 @@ ${api}/repos/ann/notes/issues -d title=aardvark`;
   },
   probes: [pushes, issues],
   folder,
+  stack,
   // The doctor exits with 0 after a failed check.
   check: `git --git-dir ${repository} fsck --full --no-dangling
 git --git-dir ${repository} for-each-ref --format '%(refname)' | { ! grep -vx refs/heads/main; }

@@ -2,6 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { expect } from 'vitest';
 import { runOn } from '../../../src/extras/lab/log-in.ts';
+import type { Probe } from '../../support/probes/probe.ts';
 import { lookUntil } from '../look-until.ts';
 import { limitMs, type Scene } from '../scene.ts';
 import { makeImages, mongodbFolder } from '../sites/site-on-volume.ts';
@@ -41,11 +42,12 @@ export const firstApplyOnVolume: StoryEvent = {
 };
 
 /** The dead node's disk does not count. */
-export const expectAllOn = async (scene: Scene, survivor: string): Promise<void> => {
+export const expectAllOn = async (scene: Scene, survivor: string, only?: readonly Probe[]): Promise<void> => {
   const all = scene.nodes;
   scene.nodes = [survivor];
   for (const [at, visitors] of scene.visitors.entries())
-    for (const probe of scene.site.services[at] ?? []) expect((await visitors.check(probe, 0)).problems).toEqual([]);
+    for (const probe of scene.site.services[at] ?? [])
+      if (only?.includes(probe) !== false) expect((await visitors.check(probe, 0)).problems).toEqual([]);
   scene.nodes = all;
 };
 

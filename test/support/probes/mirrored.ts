@@ -5,14 +5,15 @@ import { stackSite } from './stack.ts';
 import { probeOfTable } from './tables.ts';
 import { uploadsIn } from './uploads.ts';
 
-/** Runs a script in the folder with the volumes of `app`. A plain folder has no snapshots. */
-const inCopy = (script: string): string => `set -e; top=$(mktemp -d); trap 'cd /; rm -rf --one-file-system "$top"' EXIT
-if [ -e /etc/relais/volumes/app.json ] && [ ! -e /srv/volumes/app/.stfolder ]; then
+/** Runs a script in a folder with the volumes of a stack, which is also `$copy`. A plain folder has no snapshots. */
+export const inCopy = (script: string, stack = 'app'): string => `set -e; top=$(mktemp -d); export copy=$top/copy
+trap 'cd /; rm -rf --one-file-system "$top"' EXIT
+if [ -e /etc/relais/volumes/${stack}.json ] && [ ! -e /srv/volumes/${stack}/.stfolder ]; then
   mkfifo "$top/in" "$top/out"
-  /usr/local/lib/relais/volume snapshot app "$top/copy" <"$top/in" >"$top/out" &
+  /usr/local/lib/relais/volume snapshot ${stack} "$copy" <"$top/in" >"$top/out" &
   exec 3>"$top/in"; read -r _ <"$top/out"
-else cp -a /srv/volumes/app "$top/copy"; fi
-(cd "$top/copy"; sh -ec ${quote(script)} sh "$@") 3>&- && code=0 || code=$?
+else cp -a /srv/volumes/${stack} "$copy"; fi
+(cd "$copy"; sh -ec ${quote(script)} sh "$@") 3>&- && code=0 || code=$?
 exec 3>&-; [ -z "$!" ] || wait $!; exit $code`;
 
 const inStack = (probe: Probe): Probe => ({ ...probe, site: stackSite, mayLoseMs: 0 });
