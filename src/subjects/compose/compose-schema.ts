@@ -79,7 +79,7 @@ const longForm = z.strictObject({
         ),
       ]),
     ),
-    'The user as which a service writes into replicated volumes. any: each file keeps its owner, root included, as for a service that names no user. That needs Debian 13. root: the service is run as an ordinary user instead.',
+    'The user as which a service writes into replicated volumes. any: each file keeps its owner, root included, as for a service that names no user. Without a mirrored volume, that needs Debian 13. root: the service is run as an ordinary user instead.',
     { web: '33' },
   ).optional(),
   without: described(z.array(service).min(1), 'Services of the file that are left out.', ['watchtower']).optional(),

@@ -134,7 +134,7 @@ const moveNote = (config: ClusterConfig, name: string, place: Place, seen: reado
   const files = Math.max(...seen.map(({ text }) => numbersOf(text, `used ${name}`)[1] ?? 0));
   return note('check/volume-move', {
     place,
-    message: `The files of ${name} move onto a mirrored volume, which takes ${gib(sizeOf(seen, name))} on each node. The apply has two rounds, and ${name} restarts in each. In the second one, its visitors wait about ${Math.ceil(1 + files / filesPerS)} s longer.`,
+    message: `The files of ${name} move onto a mirrored volume, which takes ${gib(sizeOf(seen, name))} on each node. The apply has two rounds, and ${name} restarts in each. In the second one, its visitors wait about ${Math.ceil(1 + files / filesPerS)} s longer, and for the copy of files that change meanwhile.`,
     remedy: `The old folders stay until you delete them: docs/volumes.md#move-a-running-stack\nTo keep file replication and its losses, ${howToAccept(config.accept, `asynchronous-files:${name}`)}`,
   });
 };

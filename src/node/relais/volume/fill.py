@@ -85,23 +85,31 @@ def begin(volume: Volume, room: int = 0) -> None:
     run("mount", "-t", "ext4", "-o", "noatime,nodev", volume.device, volume.draft)
 
 
-def copy_files(volume: Volume, *, are_changing: bool) -> float:
-    """Returns the seconds that it took."""
-    began = time.monotonic()
+def copy_changing_files(volume: Volume) -> float:
+    """Returns the seconds that it took. The next copy repeats each file that was written meanwhile.
+
+    Its time would not show that: a write through mmap(2) changes the time only if its page was saved before.
+    """
+    began, since = time.monotonic(), int(time.time()) - 1
+    run("sync", "--file-system", volume.folder)
+    copy_files(volume, codes=(0, VANISHED))
+    run("find", volume.draft, "-type", "f", "-newermt", f"@{since}", "-exec", "touch", "--date=@1", "{}", "+")
+    return time.monotonic() - began
+
+
+def copy_files(volume: Volume, codes: tuple[int, ...] = (0,)) -> None:
     if not os.path.ismount(volume.draft):
         raise Failed(f"The copy of {volume.folder} was given up, because its address has moved.")
     if os.path.isdir(volume.folder):
         left_out = [f"--exclude={each}" for each in ("/lost+found", *OF_SYNCTHING)]
-        # A file may change twice within a second, and keep its size.
         how = ["-aHAX", "--numeric-ids", "--sparse", "--delete", "--modify-window=-1", *left_out]
-        run("rsync", *how, f"{volume.folder}/", volume.draft, codes=(0, VANISHED) if are_changing else (0,))
+        run("rsync", *how, f"{volume.folder}/", volume.draft, codes=codes)
     run("sync", "--file-system", volume.draft)
-    return time.monotonic() - began
 
 
 def finish(volume: Volume) -> None:
     """No program may write into the folder any more."""
-    copy_files(volume, are_changing=False)
+    copy_files(volume)
     os.chown(volume.draft, 0, 0)
     os.chmod(volume.draft, CLOSED)
     run("umount", volume.draft)

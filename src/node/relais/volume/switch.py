@@ -19,7 +19,7 @@ from relais.volume.drbd import read_drbd
 from relais.volume.places import Volume
 
 # The last copy takes about as long as the one before it, and visitors wait for it.
-SHORT_S, MOST_COPIES = 1, 5
+SHORT_S, MOST_COPIES = 1, 4
 # A later start of the stack is not that of the apply, and may have much to copy.
 FRESH_S = 120
 
@@ -36,7 +36,7 @@ def fill_while_serving(volume: Volume) -> None:
                 mount.promote(volume)
                 fill.begin(volume)
             for _ in range(MOST_COPIES):
-                if (took_s := fill.copy_files(volume, are_changing=True)) < SHORT_S:
+                if (took_s := fill.copy_changing_files(volume)) < SHORT_S:
                     break
         except OSError:
             mount.release(volume)
