@@ -1,6 +1,7 @@
 """The first files of a volume. A folder stands for its file system, and a list for the arbiter."""
 
 import os
+import shutil
 import tempfile
 import unittest
 from pathlib import Path
@@ -57,6 +58,7 @@ class Fill(unittest.TestCase):
         Path(self.volume.device).write_bytes(bytes(1144) + b"chat".ljust(4096, b"\0"))
         self.assertRaisesRegex(Failed, "has files that the record does not know", fill.begin, self.volume)
 
+    @unittest.skipUnless(shutil.which("rsync"), "needs rsync")
     def test_the_last_copy_has_each_change_and_nothing_of_syncthing(self):
         self.enterContext(patch("os.path.ismount", return_value=True))
         # sync(1) would wait for all else on this disk.
