@@ -10,7 +10,7 @@ from pathlib import Path
 from types import SimpleNamespace
 from unittest.mock import patch
 
-from relais.system.process import Failed, run
+from relais.system.process import Failed
 from relais.volume import disks, dissolve
 from relais.volume.drbd import Drbd
 from relais.volume.record import Own, Record, save_own
@@ -34,6 +34,7 @@ class Dissolve(unittest.TestCase):
         places = {"HOME": "homes", "SETTINGS": "settings", "MARKS": "marks", "UNITS": "units"}
         fakes = {"run": self.run_program, "succeeds": lambda *_, **__: True, "sync_path": lambda _: self.step()}
         fakes |= {"Volume": lambda _: self.volume, "drbd_of": lambda _: Drbd(), "end_tunnel": self.step}
+        fakes |= {"copy_files": lambda source, target: (shutil.copytree(source, target), self.step())}
         fakes |= {"configuration_file": lambda _: f"{top}/none"}
         self.enterContext(patch.multiple(dissolve, **fakes, **{key: f"{top}/{each}" for key, each in places.items()}))
         self.enterContext(patch.multiple(disks, detach=lambda _: self.step(), RESERVE=0))
@@ -48,8 +49,6 @@ class Dissolve(unittest.TestCase):
         self.commands.append(" ".join(words))
         if words[0] == "mount":
             shutil.copytree(self.top / "content", words[-1], dirs_exist_ok=True)
-        elif words[0] == "cp":
-            run(*words)
         elif words[:2] == ("systemctl", "start"):
             with open(f"{self.volume.folder}/db/data", "a") as file:
                 file.write(" +1")

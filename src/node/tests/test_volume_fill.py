@@ -9,7 +9,7 @@ from types import SimpleNamespace
 from unittest.mock import patch
 
 from relais.system.process import Failed, run
-from relais.volume import fill, rule
+from relais.volume import fill, rsync, rule
 from relais.volume.disks import GIB
 from relais.volume.record import Own, Record, Stored, save_own
 
@@ -60,19 +60,18 @@ class Fill(unittest.TestCase):
 
     @unittest.skipUnless(shutil.which("rsync"), "needs rsync")
     def test_the_last_copy_has_each_change_and_nothing_of_syncthing(self):
-        self.enterContext(patch("os.path.ismount", return_value=True))
         # sync(1) would wait for all else on this disk.
-        self.enterContext(patch.object(fill, "run", lambda *words, **how: words[0] == "sync" or run(*words, **how)))
+        self.enterContext(patch.object(rsync, "run", lambda *words, **how: words[0] == "sync" or run(*words, **how)))
         order, gone = self.top / "chat/uploads/order", self.top / "chat/uploads/gone"
         gone.touch()
         order.write_text("tea")
-        fill.copy_changing_files(self.volume)
+        rsync.copy_changing_files(self.volume.folder, self.volume.draft)
         gone.unlink()
         # As through mmap(2).
         before = order.stat()
         order.write_text("jam")
         os.utime(order, ns=(before.st_atime_ns, before.st_mtime_ns))
-        fill.copy_files(self.volume)
+        rsync.copy_files(self.volume.folder, self.volume.draft)
         draft = self.top / "draft"
         found = sorted(str(path.relative_to(draft)) for path in draft.rglob("*"))
         self.assertEqual(found, ["lost+found", "uploads", "uploads/order"])

@@ -16,7 +16,7 @@ const withVolumes = (verb: string, timeoutMs?: number) => (config: ClusterConfig
   namesOf(config).length === 0 ? [] : [dissolve(verb, config, timeoutMs)];
 
 export const standalone: Standalone = {
-  summary: 'plain folders with the same data. Each stack stops while they are copied',
+  summary: 'plain folders with the same data. Each stack restarts once, and its visitors wait',
   // The applied text does not show which stack has one. So these are the words of `sync:`, and `check` asks the node.
   parts: (config) => mirroredFoldersOf(config).map(({ folder }) => `the copies of ${folder}`),
   stays: (config) =>
@@ -31,7 +31,7 @@ export const standalone: Standalone = {
           id: 'volumes',
           title: 'note that the copies of the volumes are complete',
           commands: [dissolve('prepare', config)],
-          noticed: `an error from ${namesOf(config).join(' and ')}, for as long as it takes to copy the volume and to start again`,
+          noticed: `a wait for ${namesOf(config).join(' and ')}, while the last files are copied and the containers start again`,
         },
   // Only the unit of the plain server starts a stack without its volume.
   afterFiles: withVolumes('keep', 48 * 3_600_000),

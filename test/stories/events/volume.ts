@@ -185,13 +185,11 @@ export const newTunnelKey: StoryEvent = {
   },
 };
 
-/** The stack stops while its volume is copied. */
 export const leftAsFolder: StoryEvent = {
   name: 'leave',
   happen: async (scene) => {
     const { active } = await scene.roles();
-    await scene.untilStored(2);
-    await scene.admin.relais('leave', '--keep', active, '--yes');
+    await scene.unnoticed(() => scene.admin.relais('leave', '--keep', active, '--yes'));
     scene.nodes = [active];
     const left =
       'findmnt "$1"; iptables-save -t mangle | grep relais; dmsetup ls | grep relais; ip -o link | grep relais';

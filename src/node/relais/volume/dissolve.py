@@ -20,6 +20,7 @@ from relais.volume import disks, fill, mount
 from relais.volume.drbd import TUNNEL, TUNNEL_UNIT, Drbd, configuration_file, read_drbd
 from relais.volume.places import HOME, Volume
 from relais.volume.record import load_own
+from relais.volume.rsync import copy_changing_files, copy_files
 
 SETTINGS, UNITS = "/etc/relais/volumes", "/etc/systemd/system"
 # `relais leave` deletes this folder last.
@@ -80,7 +81,13 @@ def prepare(names: list[str]) -> None:
     check(names)
     for volume in map(Volume, names):
         os.makedirs(os.path.dirname(guard_of(volume)), exist_ok=True)
-        text = f"# Made by relais leave, until it has copied the volume\n[Unit]\nConditionPathExists=!{volume.home}\n"
+        text = f"""# Made by relais leave, until it has copied the volume. Visitors wait meanwhile.
+[Unit]
+ConditionPathExists=!{volume.home}
+[Service]
+ExecStopPost=
+ExecStopPost={PROGRAMS}/stack down {volume.name}
+"""
         write_file(guard_of(volume), text, mode=0o644)
     run("systemctl", "daemon-reload")
 
@@ -101,6 +108,8 @@ def keep(names: list[str]) -> None:
             # Programs whose writes wait can't be stopped.
             if drbd_of(volume).is_suspended:
                 mount.release(volume)
+            if volume.is_mounted():
+                copy_changing_files(volume.folder, draft_of(volume))
             run("systemctl", "stop", unit)
             try:
                 end_mirror(volume)
@@ -150,13 +159,9 @@ def copy_image(volume: Volume) -> None:
     os.makedirs(os.path.dirname(draft), exist_ok=True)
     run("mount", "-t", "ext4", "-o", "loop,noatime,nodev", image, source)
     try:
-        # With -a alone, cp does not report attributes that it can't set.
-        run("cp", "-aT", "--preserve=xattr", "--", source, draft)
+        copy_files(source, draft)
     finally:
         succeeds("umount", "--lazy", source)
-    with suppress(OSError):
-        os.rmdir(f"{draft}/lost+found")
-    run("sync", "--file-system", draft)
 
 
 def end_queue(volume: Volume) -> None:

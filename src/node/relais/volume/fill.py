@@ -15,6 +15,7 @@ from relais.volume import disks, rule
 from relais.volume.drbd import read_drbd
 from relais.volume.places import Volume
 from relais.volume.record import Arbiter, Record, Stored, load_own
+from relais.volume.rsync import copy_files
 
 # No name of a volume has a space. Only a file system with this label is ever made again.
 UNFINISHED = "being filled"
@@ -22,9 +23,6 @@ UNFINISHED = "being filled"
 LABEL = slice(1144, 1160)
 # Only root and the containers get in: see compose/volumes.py.
 CLOSED = 0o1700
-OF_SYNCTHING = ("/.stfolder", "/.stversions", "/.stignore", ".syncthing.*.tmp")
-# rsync(1): a file was deleted while it was copied.
-VANISHED = 24
 
 
 def is_in_use(volume: Volume) -> bool:
@@ -85,31 +83,10 @@ def begin(volume: Volume, room: int = 0) -> None:
     run("mount", "-t", "ext4", "-o", "noatime,nodev", volume.device, volume.draft)
 
 
-def copy_changing_files(volume: Volume) -> float:
-    """Returns the seconds that it took. The next copy repeats each file that was written meanwhile.
-
-    Its time would not show that: a write through mmap(2) changes the time only if its page was saved before.
-    """
-    began, since = time.monotonic(), int(time.time()) - 1
-    run("sync", "--file-system", volume.folder)
-    copy_files(volume, codes=(0, VANISHED))
-    run("find", volume.draft, "-type", "f", "-newermt", f"@{since}", "-exec", "touch", "--date=@1", "{}", "+")
-    return time.monotonic() - began
-
-
-def copy_files(volume: Volume, codes: tuple[int, ...] = (0,)) -> None:
-    if not os.path.ismount(volume.draft):
-        raise Failed(f"The copy of {volume.folder} was given up, because its address has moved.")
-    if os.path.isdir(volume.folder):
-        left_out = [f"--exclude={each}" for each in ("/lost+found", *OF_SYNCTHING)]
-        how = ["-aHAX", "--numeric-ids", "--sparse", "--delete", "--modify-window=-1", *left_out]
-        run("rsync", *how, f"{volume.folder}/", volume.draft, codes=codes)
-    run("sync", "--file-system", volume.draft)
-
-
 def finish(volume: Volume) -> None:
     """No program may write into the folder any more."""
-    copy_files(volume)
+    if os.path.isdir(volume.folder):
+        copy_files(volume.folder, volume.draft)
     os.chown(volume.draft, 0, 0)
     os.chmod(volume.draft, CLOSED)
     run("umount", volume.draft)

@@ -17,9 +17,8 @@ from relais.system.waiting import wait_until
 from relais.volume import fill, mount
 from relais.volume.drbd import read_drbd
 from relais.volume.places import Volume
+from relais.volume.rsync import copy_changing_files
 
-# The last copy takes about as long as the one before it, and visitors wait for it.
-SHORT_S, MOST_COPIES = 1, 4
 # A later start of the stack is not that of the apply, and may have much to copy.
 FRESH_S = 120
 
@@ -35,10 +34,11 @@ def fill_while_serving(volume: Volume) -> None:
                 mount.finish_release(volume)
                 mount.promote(volume)
                 fill.begin(volume)
-            for _ in range(MOST_COPIES):
-                if (took_s := fill.copy_changing_files(volume)) < SHORT_S:
-                    break
+                # If the address moves, `release` finds this process there, and ends it.
+                os.chdir(volume.draft)
+            took_s = copy_changing_files(volume.folder, volume.draft)
         except OSError:
+            os.chdir("/")
             mount.release(volume)
             raise
         touch(mark_of(volume))
