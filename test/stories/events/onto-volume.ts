@@ -39,7 +39,7 @@ export const firstApplyWithSyncthing: StoryEvent = {
   happen: async (scene) => {
     const [{ on, readAll }, earlier] = [scene.admin, process.env.RELAIS_EARLIER];
     await on('web1', makeImageOf('php', ['php-cli', 'php-sqlite3']));
-    editFile(scene, earlier ? (text) => text : withSyncthing);
+    editFile(scene, earlier ? (text) => text.replace(', default: yes', '') : withSyncthing);
     if (earlier) expect(await runEarlierRelais(earlier, scene.folder, apply)).toMatchObject({ exitCode: 0 });
     else await readAll(...apply);
     const { active, spare } = await scene.roles();

@@ -28,7 +28,7 @@ services:
     address: ${addresses[0]}/24
     nginx:
       sites:
-        static.test: { root: ./static }
+        static.test: { root: ./static, default: yes }
         ${stackSite}: { compose: { file: ./compose.yaml, volumes: { uploads: sync, old: sync, ./pages: copy, /etc/hostname: no }, writes-as: { app: any } } }
 `,
     'compose.yaml': `services:
