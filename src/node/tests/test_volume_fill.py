@@ -23,7 +23,7 @@ class Fill(unittest.TestCase):
         vars(self.volume).update(folder=f"{top}/chat", draft=f"{top}/draft", is_mounted=lambda: False)
         for name in ("chat/.stfolder", "chat/uploads", "draft/lost+found"):
             (top / name).mkdir(parents=True)
-        self.records = [BOTH]
+        self.records, self.volume.read_state = [BOTH], lambda: {"disk": "UpToDate"}
         self.enterContext(patch.object(fill, "Arbiter", lambda _: self))
 
     def read(self):
@@ -39,6 +39,10 @@ class Fill(unittest.TestCase):
         before = self.read()
         self.assertTrue(fill.confirm_folder(self.volume))
         self.assertIsNone(self.replace(before, BOTH._replace(is_in_use=True)))
+
+    def test_a_node_that_never_had_a_copy_needs_no_arbiter(self):
+        self.records, self.volume.read_state = [], lambda: None
+        self.assertTrue(fill.confirm_folder(self.volume))
 
     def test_a_node_that_has_missed_the_move_does_not_use_its_folder(self):
         save_own(self.volume, Own(BOTH))

@@ -29,7 +29,11 @@ export const foldersToCopy: Check = {
       ...[...seen].flatMap(([host, { hasRsync }]) => (hasRsync ? rsyncRuns(host, input.config.place) : [])),
       ...folders.flatMap((folder) => judge(folder, seen, placeOf(folder, input))),
     ];
-    return found.length > 0 || input.config.nodes.length < 2 ? found : [lastSecond(folders, input)];
+    const prepared = input.config.services.flatMap((service) => service.prepared ?? []);
+    const staying = folders.filter(({ path }) => prepared.every(({ folder }) => folder !== path));
+    return found.length > 0 || input.config.nodes.length < 2 || staying.length === 0
+      ? found
+      : [lastSecond(staying, input)];
   },
 };
 

@@ -34,6 +34,8 @@ def await_volume(stack: Stack) -> bool:
         done = attempt(f"{PROGRAMS}/volume", "take", stack.service)
         if done.code == 0:
             break
+        if stack.is_trial:
+            raise Failed(done.error)
         if done.error != logged:
             log(f"waits for its volume: {done.error}")
             logged = done.error

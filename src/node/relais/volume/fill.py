@@ -44,6 +44,10 @@ def is_replicated_folder(volume: Volume) -> bool:
 
 def confirm_folder(volume: Volume) -> bool:
     """Returns whether the folder counts. A `finish` whose request is still on its way to the arbiter then fails."""
+    # The first apply may restart the stack before the arbiter has its store. Nothing was copied then.
+    state = volume.read_state()
+    if load_own(volume).record.number == 0 and (state is None or state["disk"] in ("", "Inconsistent")):
+        return True
     while not load_own(volume).record.is_in_use:
         stored, record = read_record(volume)
         if record.is_in_use:
