@@ -28,10 +28,8 @@ echo private >key && chown 4711:4712 key && chmod 600 key && ln -s key link`;
 
 const describeOldFiles = `cd ${folder}/old && { find . -mindepth 1 -printf '%p %y %U %G %m %l\\n' | sort; cat film page-*; } | sha256sum`;
 
-let oldFiles = '';
-
 const expectOldFiles = async (scene: Scene): Promise<void> =>
-  expect(await scene.admin.on((await scene.roles()).active, describeOldFiles)).toBe(oldFiles);
+  expect(await scene.admin.on((await scene.roles()).active, describeOldFiles)).toBe(readFileSync(path.join(scene.folder, 'old-files'), 'utf8'));
 
 /** With RELAIS_EARLIER, that bin/relais sets it up. It knows no volumes, so its file needs no `accept:`. */
 export const firstApplyWithSyncthing: StoryEvent = {
@@ -44,7 +42,8 @@ export const firstApplyWithSyncthing: StoryEvent = {
     else await readAll(...apply);
     const { active, spare } = await scene.roles();
     await on(active, addOldFiles);
-    oldFiles = await on(active, describeOldFiles);
+    const oldFiles = await on(active, describeOldFiles);
+    writeFiles(scene.folder, { 'old-files': oldFiles });
     await lookUntil(async () => expect(await on(spare, describeOldFiles)).toBe(oldFiles), limitMs);
     await scene.welcomeVisitors();
     writeVersion(scene, '1');
@@ -59,14 +58,16 @@ export const firstApplyWithSyncthing: StoryEvent = {
   },
 };
 
-export const rollbackRefused: StoryEvent = {
+/** The second round may be undone: the files stay on the volume. The first one must not. */
+export const rollbacks: StoryEvent = {
   name: 'rollback',
   isPlanned: true,
   happen: async ({ admin }) => {
-    for (const which of [[], ['2']]) {
-      const { exitCode, stderr } = await admin.run('rollback', ...which, '--yes', '--output', 'plain');
-      expect([exitCode, stderr]).toEqual([1, expect.stringContaining('rollback/data-moved')]);
-    }
+    const [, firstRound = ''] = (await admin.on('web1', 'ls /var/lib/relais/history')).split('\n');
+    await admin.relais('rollback', '--yes', '--output', 'plain');
+    const { exitCode, stderr } = await admin.run('rollback', firstRound, '--yes', '--output', 'plain');
+    expect([exitCode, stderr]).toEqual([1, expect.stringContaining('rollback/data-moved')]);
+    await admin.relais(...apply);
   },
 };
 
