@@ -7,7 +7,7 @@ import { stacksWithValkey } from '../../config/backends.ts';
 import { type Diagnostic, fault, note, type Place, warning } from '../../diagnostic/diagnostic.ts';
 import { copiedFolders } from './copied-folder.ts';
 import type { CopiedFolder } from './copied-folders-element.ts';
-import { changesOwner, ownerOf, type SeenByNode, wasMirrored } from './folder-owner.ts';
+import { changesOwner, ownerOf, type SeenByNode } from './folder-owner.ts';
 import { askFolders, type FolderSeen, readFolders } from './folders-seen.ts';
 
 export const foldersToCopy: Check = {
@@ -67,7 +67,7 @@ const judge = (folder: CopiedFolder, seen: SeenByNode, place: Place): readonly D
     const there = folders.get(path);
     const isSettled =
       changesOwner(folder, seen.get(host)) ||
-      ('isOwner' in folder.program && there !== undefined && (there.user !== 'root' || wasMirrored(there)));
+      'isOwner' in folder.program;
     return there === undefined
       ? []
       : judgeFolder({ path, host, there, place }, owner.kind === 'user' && !isSettled ? owner.user : '');

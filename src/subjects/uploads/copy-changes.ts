@@ -9,7 +9,7 @@ import { configurationXml, readConfigurationXml } from './configuration-xml.ts';
 import { configurationFile, copyUnit } from './copied-folder.ts';
 import type { CopiedFolder, CopiedFoldersElement } from './copied-folders-element.ts';
 import { copiedFoldersKind, foldersSeenIn } from './copied-folders-kind.ts';
-import { changesOwner, foldersByUser, type SeenByNode, wasMirrored } from './folder-owner.ts';
+import { changesOwner, foldersByUser, type SeenByNode } from './folder-owner.ts';
 import type { FoldersSeen } from './folders-seen.ts';
 import { handOverProgram } from './hand-over.ts';
 import { portOf } from './user-ports.ts';
@@ -198,7 +198,8 @@ const taskFor = (path: string, user: string, node: string, seen: SeenByNode): re
     const says = `${path} is not the folder that was replicated before (a new disk?), and gets the files of the other nodes`;
     return [{ what: folder.isFilled ? 'index' : 'refill', path, says }];
   }
-  if (!folder.isFilled || wasMirrored(folder)) {
+  // The top of a stack's volumes belongs to root where they come from a mirrored volume. The files below have their owners.
+  if (!folder.isFilled || (folder.user === 'root' && path.startsWith('/srv/volumes/'))) {
     return folder.user === user ? [] : [{ what: 'make', path, says: `the owner of the folder becomes ${user}` }];
   }
   const others = [...seen].filter(([name]) => name !== node);

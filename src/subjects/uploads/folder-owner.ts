@@ -20,9 +20,6 @@ export const changesOwner = ({ path, siteUser }: CopiedFolder, there: FoldersSee
   return user !== (siteUser ?? 'www-data') && (user === 'www-data' || there?.given?.has(path) === true);
 };
 
-/** The top of a mirrored volume, as a restore or a copy brings it back. The files below have their owners. */
-export const wasMirrored = ({ user, mode }: FolderSeen): boolean => user === 'root' && mode === 0o1700;
-
 export const ownerOf = ({ path, program, siteUser }: CopiedFolder, seen: SeenByNode): FolderOwner => {
   if (siteUser !== undefined || wasGiven(path, seen)) return { kind: 'user', user: siteUser ?? 'www-data' };
   if ('user' in program && program.isOwner) return { kind: 'user', user: program.user };
