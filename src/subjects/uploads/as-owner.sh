@@ -17,6 +17,8 @@ group=$(id -g "$USER")
 # systemd gives none of these to a user or a container: its UIDS-GIDS.md.
 others=1:1900000001:99999999
 
+# An apply may just have put a mirrored volume in its place.
+[ "$(stat -c %u "$folder")" != 0 ] || { echo "$folder belongs to root, so it is not replicated." >&2; exit 1; }
 # Root of a container can leave a program with the set-user-ID bit there.
 [ "$(stat -c %a "$folder")" = 700 ] || chmod 700 "$folder"
 
