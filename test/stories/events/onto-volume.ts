@@ -28,8 +28,8 @@ echo private >key && chown 4711:4712 key && chmod 600 key && ln -s key link`;
 
 const describeOldFiles = `cd ${folder}/old && { find . -mindepth 1 -printf '%p %y %U %G %m %l\\n' | sort; cat film page-*; } | sha256sum`;
 
-const expectOldFiles = async (scene: Scene): Promise<void> =>
-  expect(await scene.admin.on((await scene.roles()).active, describeOldFiles)).toBe(readFileSync(path.join(scene.folder, 'old-files'), 'utf8'));
+const expectOldFiles = async (scene: Scene, node: string): Promise<void> =>
+  expect(await scene.admin.on(node, describeOldFiles)).toBe(readFileSync(path.join(scene.folder, 'old-files'), 'utf8'));
 
 /** With RELAIS_EARLIER, that bin/relais sets it up. It knows no volumes, so its file needs no `accept:`. */
 export const firstApplyWithSyncthing: StoryEvent = {
@@ -49,7 +49,7 @@ export const firstApplyWithSyncthing: StoryEvent = {
     writeVersion(scene, '1');
     expect((await readAll('plan')).replaceAll(/\s+/g, ' ')).toContain('which takes 2.1 GiB on each node');
     await scene.unnoticed(() => readAll(...apply));
-    await expectOldFiles(scene);
+    await expectOldFiles(scene, (await scene.roles()).active);
     expect(await on(active, 'findmnt -no OPTIONS "$1"', folder)).toContain('data=journal');
     for (const node of scene.nodes) {
       expect(await on(node, 'stat -c "%U %a" "$1".before-volume-*', folder)).toBe('root 700');
@@ -88,7 +88,7 @@ export const offTheVolume: StoryEvent = {
     editFile(scene, withSyncthing);
     await relais(...apply);
     for (const visitors of scene.visitors) visitors.resume();
-    await expectOldFiles(scene);
+    await expectOldFiles(scene, (await scene.roles()).active);
   },
 };
 
@@ -106,7 +106,7 @@ const cutWhenMounted = async (scene: Scene, mounted: string, before: () => Promi
   for (const visitors of scene.visitors) visitors.resume();
   await untilTakenOver(scene, active);
   await expectAllOn(scene, spare);
-  await expectOldFiles(scene);
+  await expectOldFiles(scene, spare);
   expect((await applied).exitCode).toBe(1);
   await scene.powerOn(active);
 };
