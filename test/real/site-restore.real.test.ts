@@ -64,11 +64,12 @@ at=$($restic snapshots --no-lock $ids | grep -o 'at=[0-9]*' | sort | head -n 1 |
 date -d "@$((at - 1))" '+%F %T'`;
 
 describe.skipIf(impossible !== undefined)('relais backup restore-site', { timeout: 900_000 }, () => {
-  const { lab } = labForTests({ name: 'site', nodes: [...nodes, 'arbiter'], hosts: 'both-databases-and-stacks' });
+  const hosts = 'both-databases-and-volumes';
+  const { lab } = labForTests({ name: 'site', nodes: [...nodes, 'arbiter'], hosts, volumes: true });
   const folder = (): string => path.join(tmpdir(), lab().name);
   afterAll(() => (process.env.RELAIS_KEEP_LAB ? undefined : rmSync(folder(), { recursive: true })));
   const admin = adminOf(lab, folder);
-  const { on, relais, readAll, run, status } = admin;
+  const { on, relais, readAll, run, serving, status } = admin;
   const addressOf = (host: string): string => hostOfLab(lab(), host).address;
   const ip = (): string => addressOf('web1').replace(/\d+$/, '100');
   const everywhere = (script: string) => Promise.all(nodes.map((node) => on(node, script)));
@@ -161,7 +162,7 @@ services:
   });
 
   it('refuses a moment whose files are unknown, and changes nothing in a dry run', async () => {
-    const between = await vi.waitFor(() => on('web1', beforeSecondOrderIsStored), patiently(120_000));
+    const between = await vi.waitFor(async () => on(await serving(), beforeSecondOrderIsStored), patiently(120_000));
     for (const time of ['3d', between]) {
       const { exitCode, stderr } = await run(...restore('stack', '--to', time, '--dry-run'));
       expect([exitCode, stderr]).toEqual([1, expect.stringContaining('Take the moment of a snapshot')]);
@@ -208,6 +209,13 @@ services:
     expect([await count('stack'), await order('stack')]).toEqual(['v1 2 1', 'v1 3 2']);
   });
 
+  it('undoes the restore of the stack, with the owners of its mirrored volume', async () => {
+    await whileBlogWrites(relais(...restore('stack', '--undo', '-y')));
+    expect(await count('stack')).toBe('v1 2 2');
+    const owners = 'mountpoint -q /srv/volumes/stack && stat -c %u /srv/volumes/stack/files/order-*';
+    expect(await on(await serving(), owners)).toBe('1000\n1000');
+  });
+
   it('moves a site that is in maintenance, and continues the restore of its unit there', async () => {
     const when = (_: string, stderr: string): boolean => stderr.includes('Replacing the database');
     const words = restore('app', '--to', await moment(), '-y');
@@ -217,5 +225,6 @@ services:
     expect(new Set(answers)).toEqual(new Set(['HTTP 503']));
     await whileBlogWrites(relais(...restore('app', '--continue', '-y')));
     expect([await count('app'), await order('app')]).toEqual(['v1 1 1', 'v1 2 2']);
+    expect(await count('stack')).toBe('v1 2 2');
   });
 });
