@@ -173,6 +173,10 @@ export interface MirroredFolder {
   readonly folder: string;
   /** Patterns that the backups leave out. */
   readonly except?: readonly string[] | undefined;
+  /** How long its deleted files are kept. The default is 30. */
+  readonly keepDays?: number | undefined;
+  /** The data of database servers, as paths from its top: `/mongodb`. */
+  readonly serverFolders?: readonly string[] | undefined;
   readonly place: Place;
 }
 

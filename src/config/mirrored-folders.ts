@@ -33,14 +33,19 @@ export const whyNoMirror = (config: ClusterConfig): { readonly why: string; read
 
 /** Takes the volumes of these stacks out of `sync`. @param config with its stacks */
 export const withMirroredFolders = (config: ClusterConfig): ClusterConfig => {
-  const servers = [...config.services, ...config.backends].flatMap(({ name, server }) =>
-    server?.compose?.stack?.isMirrored ? [{ name, folder: volumesFolder(name), place: server.place }] : [],
-  );
+  const servers = [...config.services, ...config.backends].flatMap(({ name, server }) => {
+    if (!server?.compose?.stack?.isMirrored) return [];
+    const serverFolders = [...(server.compose.stack.ownServers?.values() ?? [])].flat();
+    return [{ name, folder: volumesFolder(name), serverFolders, place: server.place }];
+  });
   const withOwn = (service: ServiceConfig): ServiceConfig => {
     const { sync = [], syncOptions = [] } = service;
     const mirrored = servers
       .filter(({ folder }) => sync.includes(folder))
-      .map((each) => ({ ...each, except: syncOptions.find(({ folder }) => folder === each.folder)?.except }));
+      .map((each) => {
+        const { except, keepDays } = syncOptions.find(({ folder }) => folder === each.folder) ?? {};
+        return { ...each, except, keepDays };
+      });
     if (mirrored.length === 0) return service;
     return { ...service, mirrored, sync: sync.filter((folder) => mirrored.every((each) => each.folder !== folder)) };
   };

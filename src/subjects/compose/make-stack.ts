@@ -150,6 +150,14 @@ export const makeStack = (asked: StackOptions, given: Disk): Stack => {
     ports: ports.filter(({ ip }) => ip === '').map(portText),
     claims,
     ...{ isMirrored, isCopied: hasVolumes && !isMirrored },
+    ownServers: new Map(
+      ownServers.map((each) => [
+        each.name,
+        each.volumes.flatMap(({ key, below = '', isReadOnly }) =>
+          isReadOnly || wishes.volumes[key] !== 'sync' ? [] : `/${folderOf(key, wishes)}/${below}`.replace(/\/$/, ''),
+        ),
+      ]),
+    ),
     awaitsServers: programs.some((each) => awaitsOthersThan(programs, each)),
     lines: [
       ...ofServers.lines,

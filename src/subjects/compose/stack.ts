@@ -26,6 +26,8 @@ export interface Stack {
   readonly keepsOwners?: readonly string[] | undefined;
   /** Its `sync` volumes are on a mirrored volume. */
   readonly isMirrored?: boolean;
+  /** The services that are database servers, each with the folders on that volume into which it writes. */
+  readonly ownServers?: ReadonlyMap<string, readonly string[]>;
   /** Syncthing copies them, as `owner`. Both hold while an apply moves them onto the volume. */
   readonly isCopied?: boolean;
   /** As under `ports:`. */
