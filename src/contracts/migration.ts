@@ -8,6 +8,8 @@ export const jobSchema = z.object({
   words,
   /** That of its service. The run does not count if it leaves the node meanwhile. */
   address: z.string().optional(),
+  /** Those with its data. A mirrored volume among them has to stay on the node, too. */
+  data_folders: words.optional(),
   /** It sees the next version at the usual path. */
   is_staged: z.boolean().optional(),
   /** Default: /. */

@@ -265,7 +265,7 @@ from relais.uploads.record import read_records`;
 from unittest.mock import Mock
 from relais.migrations import sqlite_backups as backups
 backups.BACKUPS = Path(given + str(backups.BACKUPS))
-backups.print, backups.os = Mock(), Mock(**{"path.exists.return_value": False})
+backups.print, backups.os = Mock(), Mock(**{"path.exists.return_value": False, "path.realpath": str})
 backups.Database.account = lambda _: (0, 0)
 backups.Database.run = lambda _, *words: subprocess.run([each.replace("/var/www/uploads", given) for each in words], check=True)
 backups.restore("shop.test", "2027-01-08-095520", "/var/www/uploads/guests.db")`;

@@ -51,7 +51,7 @@ it('is in the backups, and in the restore of its site', () => {
   expect(sitesOf(config)[0]?.parts.folders).toEqual(['/srv/volumes/chat']);
 });
 
-it('is refused with migrate:', () => {
+it('is refused with migrate:, because it has a server of its own', () => {
   const codes = unknownMigrationContainers(read('migrate: ./migrate')).map(({ code }) => code);
   expect(codes).toEqual(['config/migrate-impossible']);
 });

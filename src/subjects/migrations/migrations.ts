@@ -1,9 +1,12 @@
 /** `migrate:`: a command that runs once for each new version. See docs/decisions/new-versions.md */
 import { entryPoint } from '../../command/node-package.ts';
+import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { mirroredFoldersOf } from '../../config/mirrored-folders.ts';
 import { type Element, type FileElement, sha256Of } from '../../plan/element.ts';
 import { assistants, type BeforeMove, emptyInventory } from '../lifecycle.ts';
 import { programFiles } from '../programs.ts';
 import type { ControllerContent } from '../service-kind.ts';
+import { copyDatabaseText } from '../sqlite/databases.ts';
 import type { Subject } from '../subject.ts';
 import { migrationChanges } from './changes.ts';
 import { containerOf, definitionOf, type Migration, migrationsOf, migrationUnit, nextFile } from './migration.ts';
@@ -30,10 +33,15 @@ export const migrations: Subject = {
   name: 'migrations',
   title: '[`migrate:`](#migrations)',
   rules: [migrateHasVersions],
-  packages: (config) => (migrationsOf(config).length === 0 ? [] : ['python3']),
+  packages: (config) =>
+    migrationsOf(config).length === 0 ? [] : ['python3', ...(hasOnlyVolumes(config) ? ['sqlite3'] : [])],
   elements: (config, node, content) => {
     const own = migrationsOf(config).flatMap((each) => elementsOf(each, node.name, content));
-    return own.length === 0 ? [] : [...programFiles(config, node, { migrate: entryPoint('migrations.job') }), ...own];
+    const programs = {
+      migrate: entryPoint('migrations.job'),
+      ...(hasOnlyVolumes(config) && { 'copy-database': copyDatabaseText }),
+    };
+    return own.length === 0 ? [] : [...programFiles(config, node, programs), ...own];
   },
   kinds: [migrationKind],
   changes: migrationChanges,
@@ -51,6 +59,10 @@ export const migrations: Subject = {
   standalone: 'ends',
   status,
 };
+
+/** With a copied folder, the subject sqlite brings what a backup of SQLite needs. */
+const hasOnlyVolumes = (config: ClusterConfig): boolean =>
+  mirroredFoldersOf(config).length > 0 && config.services.every(({ sync = [] }) => sync.length === 0);
 
 const elementsOf = (migration: Migration, node: string, content: ControllerContent): readonly Element[] => {
   const { id, place: origin, files } = migration;

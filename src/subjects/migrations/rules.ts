@@ -53,10 +53,11 @@ const refuseSite = (written: unknown): Refusal | undefined =>
 export const unknownMigrationContainers = (config: ClusterConfig): readonly Diagnostic[] =>
   migrationsOf(config).flatMap((migration) => {
     const { name, stack, container, place } = migration;
-    if (stack?.isMirrored)
+    const [server] = stack?.ownServers?.keys() ?? [];
+    if (server !== undefined)
       return fault('config/migrate-impossible', {
         place,
-        message: `migrate can’t run for ${name}: it would not reach the stack’s own server, and its mirrored volume would have no backup from just before.`,
+        message: `migrate can’t run for ${name}: it would not reach the server ${server}, whose data would have no backup from just before.`,
         remedy: asService,
       });
     if (stack === undefined || stack.diagnostics.some(isFault) || containerOf(migration) !== undefined) return [];

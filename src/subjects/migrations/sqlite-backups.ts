@@ -11,9 +11,10 @@ import type { MigrationRun, SqliteBackup } from './migration-element.ts';
 import { sitesOf } from './site-parts.ts';
 
 /** A service without a site may write into each of its folders. */
-const foldersOf = ({ id, service }: Migration, config: ClusterConfig): readonly string[] => {
+export const foldersOf = ({ id, service }: Migration, config: ClusterConfig): readonly string[] => {
   const sites = sitesOf(config).filter(({ parts }) => parts.migration === id);
-  return sites.length === 0 ? (service?.sync ?? []) : [...new Set(sites.flatMap(({ parts }) => parts.folders))];
+  if (sites.length > 0) return [...new Set(sites.flatMap(({ parts }) => parts.folders))];
+  return [...(service?.sync ?? []), ...(service?.mirrored ?? []).map(({ folder }) => folder)];
 };
 
 /** Returns undefined without a database, or why it has failed. */

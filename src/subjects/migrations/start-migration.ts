@@ -13,6 +13,7 @@ import { environmentFile } from '../websites/unit/unit.ts';
 import { hasAddress } from './application.ts';
 import { enginesFor } from './backups.ts';
 import { containerOf, type Migration, migrateProgram, nextFile } from './migration.ts';
+import { foldersOf } from './sqlite-backups.ts';
 import { hasDynamicUser, propertyWords, readUnitSettings, type Setting } from './unit-settings.ts';
 
 /** Returns the node with the address, once its databases accept writes. A site without its tables may have no such node. */
@@ -46,14 +47,14 @@ export const prepareStart = async (
   migration: Migration,
   code: 'next' | 'in place',
   host: Host,
-  { signal, archiveOf }: StepContext,
+  { config, signal, archiveOf }: StepContext,
 ): Promise<Command | string> => {
   const { id, name, root, folder, user, service } = migration;
   const run = scriptOf(migration.run);
   const start = (job: z.output<typeof jobSchema>, settings: readonly Setting[] = []): Command =>
     withStdin(
       command(migrateProgram, 'start', id, ...propertyWords(settings)),
-      JSON.stringify({ address: service?.address.ip, ...job }),
+      JSON.stringify({ address: service?.address.ip, data_folders: foldersOf(migration, config), ...job }),
     );
   if (root === undefined) return start({ words: [stackProgram, 'migrate', name, containerOf(migration) ?? '', run] });
   const settings = await readNextUnit(migration, host);

@@ -6,6 +6,7 @@ from typing import Literal, NotRequired, TypedDict
 class Job(TypedDict):
     words: list[str]
     address: NotRequired[str]
+    data_folders: NotRequired[list[str]]
     is_staged: NotRequired[bool]
     folder: NotRequired[str]
     user: NotRequired[str]

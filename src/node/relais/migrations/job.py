@@ -23,9 +23,10 @@ from typing import Literal
 from relais.contracts.migration import Job, MigrationRecord
 from relais.migrations import sqlite_backups
 from relais.migrations.next_version import NextVersion
+from relais.migrations.volumes import with_volumes
 from relais.system import process
 from relais.system.addresses import find_held
-from relais.system.files import touch, write_file
+from relais.system.files import sync_path, touch, write_file
 
 RECORDS = "/var/lib/relais-migrations"
 WORK = "/var/cache/relais-migrate"
@@ -37,7 +38,7 @@ def main() -> None:
     verb, name, *options = sys.argv[1:]
     verbs: dict[str, Callable[..., None]] = {"stage": stage, "start": start, "follow": follow}
     verbs.update(run=run, enter=enter, restore=restore)
-    verbs.update({"back-up": sqlite_backups.back_up, "passed": sqlite_backups.mark_passed})
+    verbs.update({"back-up": back_up, "passed": sqlite_backups.mark_passed})
     try:
         os.makedirs(f"{WORK}/{name}", mode=0o700, exist_ok=True)
         verbs[verb](name, *options)
@@ -65,6 +66,11 @@ def stage(name: str) -> None:
     if is_running(name):
         raise OSError("another migration still runs")
     next_version(name).unpack()
+
+
+def back_up(name: str, *folders: str) -> None:
+    with with_volumes(folders):
+        sqlite_backups.back_up(name, *folders)
 
 
 def start(name: str, *options: str) -> None:
@@ -106,8 +112,11 @@ def run(name: str) -> None:
     """A stop of the unit ends this process, too. So the record stays `begun`, whatever the command's exit code is."""
     job = read_job(name)
     held = find_held([job["address"]] if "address" in job else [])
-    code = process.start(sys.argv[0], "enter", name).wait()
-    if code != 0:
+    with with_volumes(job.get("data_folders", [])) as volumes:
+        code = run_on(volumes, sys.argv[0], "enter", name)
+    if code is None:
+        print("The command was ended, because its mirrored volume has left this node.")
+    elif code != 0:
         print(f"The command ended with {f'exit code {code}' if code > 0 else f'signal {-code}'}.")
         note_end(name, "failed")
     elif held and not find_held(held):
@@ -117,6 +126,22 @@ def run(name: str) -> None:
         note_end(name, "done")
     if job.get("is_staged"):
         next_version(name).remove()
+
+
+def run_on(volumes: list[str], *words: str) -> int | None:
+    """Returns None if a volume is unmounted meanwhile. A container's own mount would keep it from the other node."""
+    with process.start(*words) as command:
+        while True:
+            code = process.wait_for(command, 0.2)
+            if not all(map(os.path.ismount, volumes)):
+                command.terminate()
+                return None
+            if code is not None:
+                break
+    # Its last writes are on both nodes before the record calls it done.
+    for each in volumes:
+        sync_path(each)
+    return code
 
 
 def note_end(name: str, state: Literal["done", "failed"]) -> None:

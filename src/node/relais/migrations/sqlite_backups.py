@@ -107,8 +107,17 @@ def restore(name: str, backup: str, path: str) -> None:
     with open(file, "rb") as content:
         if content.read(len(HEADER)) != HEADER:
             raise OSError(f"{file} is damaged")
-    if os.path.exists(path):
+    # A container may have put a link there, or in the place of a folder above it.
+    real = os.path.realpath(database.top) + path.removeprefix(database.top)
+    if os.path.realpath(path) != real:
+        raise OSError(f"{path!r} is behind a link now")
+    is_there = os.path.exists(path)
+    if is_there:
         print(f"Its present content is in the backup {copy(name, [database])}.")
     os.chown(file, *database.account())
-    database.run("sqlite3", "-init", "/dev/null", "-bail", path, ".timeout 30000", f".restore file:{file}?immutable=1")
+    options = ("-init", "/dev/null", "-bail", "-nofollow")
+    database.run("sqlite3", *options, real, ".timeout 30000", f".restore file:{os.path.realpath(file)}?immutable=1")
+    if not is_there:
+        above = os.stat(os.path.dirname(real))
+        os.lchown(real, above.st_uid, above.st_gid)
     print(f"{path} is restored.")
