@@ -23,7 +23,8 @@ from relais.offsite.chain import is_continued
 from relais.offsite.clean import needless
 from relais.offsite.disk import write_record
 from relais.offsite.engine import Drop
-from relais.offsite.folders import excepted, look_at_files, matcher
+from relais.offsite.folders import excepted, look_at_files
+from relais.system.patterns import matcher
 from relais.offsite.mariadb import MariaDB
 from relais.offsite.moment import last_accident
 from relais.offsite.postgresql import WAL, PostgreSQL

@@ -8,7 +8,7 @@ from contextlib import suppress
 
 from relais.offsite.about import ABOUT, QUIET, describe_machine
 from relais.offsite.disk import read_existing, write_record
-from relais.offsite.folders import FilesState, escape, excepted, look_at_files, present_folders
+from relais.offsite.folders import FilesState, excepted, look_at_files, present_folders
 from relais.offsite.formats import Places, Snapshot
 from relais.offsite.programs import Refused
 from relais.offsite.restic import restic
@@ -16,6 +16,7 @@ from relais.offsite.snapshots import back_up_changes, list_snapshots, of_kind
 from relais.offsite.sqlite_copies import SQLITE, copy_databases
 from relais.offsite.state import ETC, PROGRAMS, ROOT, SETTINGS, alone, note, note_trouble, recall
 from relais.offsite.volumes import send_volumes
+from relais.system.patterns import escape
 
 NEVER = (f"{ETC}/password", f"{ETC}/key", f"{ETC}/s3.json", f"{ROOT}/var/lib/relais/history/*/snapshot", PROGRAMS)
 # As restic 0.18 and 0.14 report it.

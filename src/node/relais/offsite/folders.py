@@ -5,7 +5,7 @@ import hashlib
 import os
 import re
 import stat
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Iterator
 from contextlib import suppress
 from typing import NamedTuple
 
@@ -13,6 +13,7 @@ from relais.contracts.offsite import SentFolder
 from relais.offsite.disk import read_existing, read_record, stats
 from relais.offsite.programs import FAILURES, Refused, call
 from relais.offsite.state import ETC, PROGRAMS, ROOT, SETTINGS, alone, note, note_trouble, recall
+from relais.system.patterns import escape, matcher, patterns_in
 
 OF_SYNCTHING = (".stfolder", ".stignore", ".syncthing.*.tmp")
 DEPLOYED = re.compile(rf"{re.escape(ROOT)}/srv/relais/[^/]+/(versions|brought)/")
@@ -118,21 +119,7 @@ def mirrored_folders() -> list[SentFolder]:
 def excepted(folder: SentFolder) -> list[str]:
     """Patterns as restic reads them. Other folders of the list are left to their own turn."""
     names = [*folder.get("except", []), *OF_KIND.get(folder["kind"], ())]
-    return [escape(folder["path"]) + (name if name.startswith("/") else f"/**/{name}").rstrip("/") for name in names]
-
-
-def escape(path: str) -> str:
-    return re.sub(r"([\\*?\[])", r"\\\1", path)
-
-
-def matcher(patterns: Iterable[str]) -> Callable[[str], object]:
-    signs = {"/**/": "/(?:.*/)?", "**": ".*", "*": "[^/]*", "?": "[^/]"}
-
-    def translate(sign: re.Match[str]) -> str:
-        return signs.get(sign[0]) or re.escape(sign[0][-1])
-
-    texts = [re.sub(r"/\*\*/|\*\*|\\.|.", translate, pattern) for pattern in patterns]
-    return re.compile("|".join(texts) or "(?!)", re.DOTALL).fullmatch
+    return patterns_in(folder["path"], names)
 
 
 def walk(top: str, patterns: list[str]) -> Iterator[tuple[str, os.stat_result]]:

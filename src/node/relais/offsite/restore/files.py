@@ -13,7 +13,6 @@ from contextlib import closing
 
 from relais.contracts.restore import FilesOrder, PackOrder
 from relais.offsite.about import ABOUT
-from relais.offsite.folders import escape
 from relais.offsite.formats import About, SqliteCopy
 from relais.offsite.programs import Refused, call, pipe, succeeds_soon
 from relais.offsite.restic import restic, restic_words
@@ -33,6 +32,7 @@ from relais.offsite.restore.old_machine import old_text, read_about
 from relais.offsite.restore.progress import is_done, note_done, read_progress
 from relais.offsite.state import ROOT
 from relais.system.output import report
+from relais.system.patterns import escape
 
 VALKEY = {"/var/lib/valkey": "valkey-server.service", "/var/lib/redis": "redis-server.service"}
 

@@ -7,7 +7,7 @@ import shutil
 from collections.abc import Callable
 
 from relais.offsite.about import ABOUT, check_about
-from relais.offsite.folders import escape, excepted, matcher
+from relais.offsite.folders import excepted
 from relais.offsite.formats import About, SentVolume, Snapshot, SqliteCopy
 from relais.offsite.programs import Refused
 from relais.offsite.restic import restic
@@ -16,6 +16,7 @@ from relais.offsite.site_restore.site import Site
 from relais.offsite.snapshots import list_snapshots, sent_files
 from relais.offsite.state import SETTINGS
 from relais.system.files import read_json
+from relais.system.patterns import escape, matcher
 
 OF_REPLICATION = (".stversions", ".stfolder*", ".relais-store*")
 
