@@ -2,7 +2,7 @@
 import { assert, expect, it } from 'vitest';
 import { app, stackOf } from '../../../test/compose/stack-of.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
-import { desiredState } from '../../plan/desired.ts';
+import { emptyInventory } from '../lifecycle.ts';
 import { withoutContent } from '../service-kind.ts';
 import { migrationsOf } from './migration.ts';
 import { migrations } from './migrations.ts';
@@ -24,7 +24,7 @@ it('is accepted, and the backup before it looks into the volume', () => {
 
 it('has the programs for a backup of SQLite, although Syncthing copies no folder', () => {
   const config = configOf();
-  const elements = desiredState(config, withoutContent).nodes.get('web1');
-  expect(elements?.has('file /usr/local/lib/relais/copy-database')).toBe(true);
+  const elements = config.nodes.flatMap((node) => migrations.elements?.(config, node, withoutContent, emptyInventory));
+  expect(elements).toContainEqual(expect.objectContaining({ path: '/usr/local/lib/relais/copy-database' }));
   expect(migrations.packages?.(config)).toContain('sqlite3');
 });
