@@ -26,6 +26,7 @@ const subjectOrder = [
   ...[
     'current',
     'volume',
+    'volume-versions',
     'set-aside',
     'priority',
     'metrics',

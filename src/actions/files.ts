@@ -1,19 +1,26 @@
-/** Restores files that were deleted in a copied folder, from the nodes that keep them. */
+/** Restores files that were deleted in a copied folder or a mirrored volume, from the nodes that keep them. */
 import { command } from '../command/command.ts';
-import { programsFolder } from '../command/node-package.ts';
+import { fileWord } from '../command/quote.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import { mirroredFoldersOf } from '../config/mirrored-folders.ts';
 import { writtenFolder } from '../config/site-names.ts';
-import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
+import { type Diagnostic, fault, note } from '../diagnostic/diagnostic.ts';
+import { visible } from '../diagnostic/text-width.ts';
 import type { Host } from '../hosts/host.ts';
-import { type KeptFile, listDeleted, readDeleted, restoreDeleted } from '../subjects/program-data/deleted-files.ts';
+import {
+  type KeptFile,
+  listDeleted,
+  printPath,
+  readDeleted,
+  restoreDeleted,
+} from '../subjects/program-data/deleted-files.ts';
 import { copiedFolders } from '../subjects/uploads/copied-folder.ts';
 import type { ActionEnvironment } from './action-context.ts';
 import { hostFault, openHosts } from './open-hosts.ts';
 import { timeWords } from './time-words.ts';
 
 export interface FilesOptions {
-  /** A copied folder, a folder below it, or the name of a site with writable: yes. */
+  /** A replicated folder, a folder or file below it, or the name of a site with writable: yes. */
   readonly folder: string;
   /** As typed; see time-words.ts. */
   readonly since: string;
@@ -45,8 +52,9 @@ export const restoreFiles = async (
   context: ActionEnvironment,
   choose: (found: FoundFiles) => Promise<FoundFiles['files'] | undefined>,
 ): Promise<FilesEnd> => {
-  const [folder, below] = findFolder(config, named);
-  if (folder === undefined) return { diagnostics: [onVolume(config, named) ?? notCopied(config, named)] };
+  const source = findSource(config, named);
+  if (source === undefined) return { diagnostics: [notCopied(config, named)] };
+  const { folder, volume, isNamed } = source;
   const words = timeWords(since);
   if (words === undefined) return { diagnostics: [noTime(since)] };
   await using open = await openHosts(config, context);
@@ -57,17 +65,28 @@ export const restoreFiles = async (
   if (time === undefined) return { diagnostics: [...diagnostics, noTime(since)] };
   const kept = await Promise.all(
     [...open.hosts.values()].map(async (host) => {
-      const answer = await host.run(listDeleted(folder, time.seconds, version), { signal: context.signal });
+      const answer = await host.run(listDeleted(volume ?? folder, time.seconds, version), { signal: context.signal });
       if (answer.exitCode !== 0) diagnostics.push(notListed(host.name, folder, answer.stderr));
-      return [host.name, readDeleted(answer.stdout).filter(({ path }) => path.startsWith(below))] as const;
+      const files = readDeleted(answer.stdout).filter(({ path }) => isNamed(path));
+      return { node: host.name, files, isMounted: /^mounted$/m.test(answer.stdout) };
     }),
   );
-  const found = { folder, since: time.text, clockOf: first.name, files: sharedOut(kept) };
+  const active = kept.find(({ isMounted }) => isMounted);
+  if (volume !== undefined && active === undefined) return { diagnostics: [...diagnostics, notMounted(folder)] };
+  if (volume !== undefined && active !== undefined)
+    for (const { node, files } of kept) {
+      const further = missingIn(active.files, files);
+      if (further.length > 0) diagnostics.push(keptElsewhere(node, further, volume.service.name, config));
+    }
+  const files = sharedOut(active === undefined ? kept : [active]);
+  const found = { folder, since: time.text, clockOf: first.name, files };
   const chosen = await choose(found);
   if (chosen === undefined) return { found, diagnostics };
   const counts = await Promise.all(
     [...chosen].map(async ([node, files]) => {
-      const answer = await open.hosts.get(node)?.run(restoreDeleted(folder, files), { signal: context.signal });
+      const answer = await open.hosts
+        .get(node)
+        ?.run(restoreDeleted(volume ?? folder, files), { signal: context.signal });
       const { stdout = '', stderr = '' } = answer ?? {};
       const back = Number(/^back (\d+)$/m.exec(stdout)?.[1] ?? 0);
       if (back < files.length) diagnostics.push(notAllBack(node, folder, files.length - back, `${stdout}${stderr}`));
@@ -77,11 +96,26 @@ export const restoreFiles = async (
   return { found, restored: counts.reduce((sum, count) => sum + count, 0), diagnostics };
 };
 
-/** Returns the copied folder, and the prefix that paths in it must have. */
-const findFolder = (config: ClusterConfig, named: string): readonly [string | undefined, string] => {
-  const wanted = (named.startsWith('/') ? named : writtenFolder(named)).replace(/\/+$/, '');
-  const folder = copiedFolders(config).find(({ path }) => wanted === path || wanted.startsWith(`${path}/`))?.path;
-  return [folder, folder === undefined || folder === wanted ? '' : `${encodePath(wanted.slice(folder.length + 1))}/`];
+interface Source {
+  readonly folder: string;
+  readonly volume?: ReturnType<typeof mirroredFoldersOf>[number];
+}
+
+/** A folder that moves onto its volume is in both lists, so volumes come first. */
+const sourcesOf = (config: ClusterConfig): readonly Source[] => [
+  ...mirroredFoldersOf(config).map((volume) => ({ folder: volume.folder, volume })),
+  ...copiedFolders(config).map(({ path: folder }) => ({ folder })),
+];
+
+/** `isNamed` gets paths as the nodes print them. */
+const findSource = (
+  config: ClusterConfig,
+  named: string,
+): (Source & { readonly isNamed: (path: string) => boolean }) | undefined => {
+  const wanted = (named.startsWith('/') ? named : writtenFolder(named)).replace(/\/*$/, '/');
+  const source = sourcesOf(config).find(({ folder }) => wanted.startsWith(`${folder}/`));
+  const below = encodePath(wanted.slice(`${source?.folder}/`.length));
+  return source && { ...source, isNamed: (path) => `${path}/`.startsWith(below) };
 };
 
 const encodePath = (path: string): string =>
@@ -93,10 +127,18 @@ const encodePath = (path: string): string =>
     )
     .join('');
 
+const missingIn = (own: readonly KeptFile[], others: readonly KeptFile[]): readonly KeptFile[] => {
+  const canReturn = ({ kind }: KeptFile): boolean => kind === 'deleted' || kind === 'replaced';
+  const paths = new Set(own.filter(canReturn).map(({ path }) => path));
+  return others.filter((each) => canReturn(each) && !paths.has(each.path));
+};
+
 /** Chooses one node for each file: the last version of a deleted file, the first version of a replaced one. */
-const sharedOut = (kept: readonly (readonly [string, readonly KeptFile[]])[]): FoundFiles['files'] => {
+const sharedOut = (
+  kept: readonly { readonly node: string; readonly files: readonly KeptFile[] }[],
+): FoundFiles['files'] => {
   const best = new Map<string, { readonly node: string; readonly file: KeptFile }>();
-  for (const [node, files] of kept) {
+  for (const { node, files } of kept) {
     for (const file of files) {
       const other = best.get(file.path)?.file;
       const isBetter =
@@ -110,7 +152,7 @@ const sharedOut = (kept: readonly (readonly [string, readonly KeptFile[]])[]): F
     }
   }
   return new Map(
-    kept.map(([node]) => [node, [...best.values()].flatMap((each) => (each.node === node ? [each.file] : []))]),
+    kept.map(({ node }) => [node, [...best.values()].flatMap((each) => (each.node === node ? [each.file] : []))]),
   );
 };
 
@@ -132,22 +174,26 @@ const timeOn = async (
   return times.slice(0, -1).find(({ seconds }) => seconds <= now);
 };
 
-const onVolume = (config: ClusterConfig, named: string): Diagnostic | undefined => {
-  const { name, folder } = mirroredFoldersOf(config).find((each) => `${named}/`.startsWith(`${each.folder}/`)) ?? {};
-  if (folder === undefined) return undefined;
-  return fault('files/not-copied', {
-    message: `${folder} is a mirrored volume, so no node keeps its deleted files.`,
-    remedy:
-      config.backups === undefined
-        ? 'Restore the files from your own backup.'
-        : `Fetch them from the off-site backups. Type on a node:
-  ${programsFolder}/offsite restic all snapshots --tag kind=volume-${name}
-  ${programsFolder}/offsite restic all restore ID --include FILENAME --target /var/tmp/old`,
+const notMounted = (folder: string): Diagnostic =>
+  fault('files/not-listed', {
+    message: `No node that answers has the volume ${folder} mounted, so its files can't be restored.`,
+    remedy: 'See why: relais status',
   });
-};
+
+/** The active node may be new, or was off. It also looks at other moments. */
+const keptElsewhere = (node: string, files: readonly KeptFile[], service: string, config: ClusterConfig): Diagnostic =>
+  note('files/kept-elsewhere', {
+    message: `Only ${node} has a version of ${files.length === 1 ? 'this file' : `${files.length} files`}.`,
+    remedy: `To restore from there, type this, and then the same command again: relais move ${service} ${node}${fileWord(config.file)}`,
+    host: node,
+    detail: files
+      .slice(0, 10)
+      .map(({ path }) => visible(printPath(path)))
+      .join('\n'),
+  });
 
 const notCopied = (config: ClusterConfig, named: string): Diagnostic => {
-  const folders = copiedFolders(config).map(({ path }) => path);
+  const folders = [...new Set(sourcesOf(config).map(({ folder }) => folder))];
   return fault('files/not-copied', {
     message: `${named} is not a replicated folder in ${config.file}, so no node keeps its deleted files.`,
     remedy:
@@ -165,8 +211,8 @@ const noTime = (since: string): Diagnostic =>
 
 const notListed = (node: string, folder: string, output: string): Diagnostic =>
   fault('files/not-listed', {
-    message: `${node} can't list the deleted files of ${folder}: ${output.trim().replace(/^relais: /, '') || 'no reason given'}.`,
-    remedy: 'Check the state of the copying: relais status.',
+    message: `${node} can't list all deleted files of ${folder}: ${output.trim().replace(/^relais: |\.$/g, '') || 'no reason given'}.`,
+    remedy: 'Check the state of the replication: relais status.',
     host: node,
   });
 

@@ -1,4 +1,4 @@
-/** Runs `relais files`: lists the files that were deleted or replaced in a copied folder, and restores them. */
+/** Runs `relais files`: lists the files that were deleted or replaced in a replicated folder, and restores them. */
 import { type FoundFiles, restoreFiles } from '../actions/files.ts';
 import { isFault } from '../diagnostic/diagnostic.ts';
 import { visible } from '../diagnostic/text-width.ts';
@@ -79,9 +79,7 @@ export const runFilesRestore = async (
   printDiagnostics(diagnostics, cliContext);
   if (found === undefined || diagnostics.some(isFault)) cliContext.exit(1);
   if (found !== undefined && restored !== undefined)
-    cliContext.err(
-      `${count(restored, 'file')} ${restored === 1 ? 'is' : 'are'} restored in ${found.folder}. Syncthing copies them to the other nodes.\n`,
-    );
+    cliContext.err(`${count(restored, 'file')} ${restored === 1 ? 'is' : 'are'} restored in ${found.folder}.\n`);
   if (found !== undefined && output === 'json') cliContext.out(asJson(found, restored ?? 0));
 };
 

@@ -42,6 +42,7 @@ import { uploads } from './uploads/uploads.ts';
 import { valkey } from './valkey/valkey.ts';
 import { visitors } from './visitors/visitors.ts';
 import { volume } from './volume/volume.ts';
+import { volumeVersions } from './volume-versions/volume-versions.ts';
 import { websites } from './websites/websites.ts';
 import { workers } from './workers/workers.ts';
 
@@ -79,6 +80,7 @@ const byName = {
   current,
   // After the key for the arbiter, and before the stacks that mount it.
   volume,
+  volumeVersions,
   workers,
   stacks,
   migrations,

@@ -1,4 +1,4 @@
-/** `relais files`: lists and restores files that were deleted in copied folders. */
+/** `relais files`: lists and restores files that were deleted in replicated folders. */
 import { Option } from 'commander';
 import { answerPrograms } from '../answer-programs.ts';
 import { dryRunHelp } from '../options.ts';
@@ -12,13 +12,13 @@ export const files: Verb = (program, cliContext) => {
     .command('files')
     .summary('restore files that were deleted in a replicated folder')
     .description(
-      'Files that are deleted or replaced in a folder under sync:, or in the folder of a site with writable: yes, are kept on another node for 30 days.',
+      'Files that are deleted or replaced in a folder under sync:, in a sync volume of a stack, or in the folder of a site with writable: yes, are kept on the nodes for 30 days.',
     );
   const verb = (name: 'list' | 'restore', summary: string) =>
     parent
       .command(name)
       .summary(summary)
-      .argument('<folder>', 'a replicated folder, one below it, or the name of a site with writable: yes')
+      .argument('<folder>', 'a replicated folder, a folder or file below it, or the name of a site with writable: yes')
       .argument('[file]', 'the file; - is standard input', 'relais.yaml')
       .addOption(new Option('--output <format>', 'output format').choices(['text', 'json']).default('text'));
   verb('list', 'list deleted and replaced files')

@@ -1,6 +1,7 @@
-/** Lists and restores deleted files of a copied folder: program_data/deleted_files.py. */
+/** Lists and restores deleted files: program_data/deleted_files.py for a copied folder, volume/versions/ for a mirrored one. */
 import { type Command, command, script, withStdin, withTimeout } from '../../command/command.ts';
-import { sentProgram } from '../../command/node-package.ts';
+import { programsFolder, sentProgram } from '../../command/node-package.ts';
+import type { MirroredFolder } from '../../config/cluster-config.ts';
 import { versionsFolder } from '../uploads/configuration-xml.ts';
 import { asOwnerProgram, configurationFolder } from '../uploads/copied-folder.ts';
 
@@ -22,14 +23,23 @@ const asOwner = `file=$(grep -lsxF -- "$1" ${configurationFolder}/*.owners); shi
 [ -z "$file" ] || exec ${asOwnerProgram} "$(basename "$file" .owners)" "$@"
 exec "$@"`;
 
-const commandIn = (folder: string, what: string, ...more: readonly string[]): Command => {
+export const versionsProgram = `${programsFolder}/volume-versions`;
+
+/** The path of a copied folder, or a mirrored volume. */
+export type FolderWithVersions = string | Pick<MirroredFolder, 'name'>;
+
+const commandIn = (folder: FolderWithVersions, what: string, ...more: readonly string[]): Command => {
+  if (typeof folder !== 'string') return command(versionsProgram, what, folder.name, ...more);
   const words = [...sentProgram('program_data.deleted_files'), what, folder, versionsFolder('USER', folder), ...more];
   return folder.startsWith('/srv/volumes/') ? script(asOwner, folder, ...words) : command(...words);
 };
 
 /** @param since in s since the epoch @param version which one of a deleted file is wanted */
-export const listDeleted = (folder: string, since: number, version: 'last' | 'of that time' = 'last'): Command =>
-  withTimeout(commandIn(folder, version === 'last' ? 'list' : 'list-at', String(since)), 5 * minutesMs);
+export const listDeleted = (
+  folder: FolderWithVersions,
+  since: number,
+  version: 'last' | 'of that time' = 'last',
+): Command => withTimeout(commandIn(folder, version === 'last' ? 'list' : 'list-at', String(since)), 15 * minutesMs);
 
 export const readDeleted = (stdout: string): readonly KeptFile[] =>
   stdout.split('\n').flatMap((line) => {
@@ -39,7 +49,7 @@ export const readDeleted = (stdout: string): readonly KeptFile[] =>
       : [{ kind: kind as KeptFile['kind'], time: Number(time), bytes: Number(bytes), path }];
   });
 
-export const restoreDeleted = (folder: string, files: readonly KeptFile[]): Command =>
+export const restoreDeleted = (folder: FolderWithVersions, files: readonly KeptFile[]): Command =>
   withTimeout(
     withStdin(commandIn(folder, 'restore'), files.map(({ kind, time, path }) => `${kind} ${time} ${path}\n`).join('')),
     30 * minutesMs,

@@ -56,6 +56,7 @@ export const probesOf: Readonly<Record<SubjectName, Probes | 'no data'>> = {
   setAside: 'no data',
   current: 'no data',
   volume: [mirroredProbes.uploads, mirroredProbes.sqlite, mirroredProbes.etcd],
+  volumeVersions: 'no data',
   freshness: 'no data',
   jobs: [jobs],
   workers: [worker],

@@ -1,0 +1,11 @@
+/** Settings of /usr/local/lib/relais/volume-versions. */
+import * as z from 'zod';
+
+/** /etc/relais/volume-versions/NAME.json */
+export const settingsSchema = z.object({
+  keepDays: z.int(),
+  /** As under `except:`. These get no versions. */
+  except: z.array(z.string()).readonly(),
+});
+
+export type VersionsSettings = z.output<typeof settingsSchema>;
