@@ -1,4 +1,4 @@
-/** `migrate:` and `relais exec` for a folder, a unit and a stack, while visitors order. */
+/** `migrate:` and `relais exec` for a folder, a unit and a stack, while visitors order. `relais files` for the stack's mirrored volume. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -18,10 +18,12 @@ import { folderFiles, servicesAt, stackFiles, unitFiles, type Version } from './
 const impossible = await realHostsImpossible();
 const nodes = ['web1', 'web2'] as const;
 const sites = ['shop', 'app', 'stack'] as const;
+const files = '/srv/volumes/stack/files';
 const apply = ['apply', '--yes', '--output', 'plain'];
 
 describe.skipIf(impossible !== undefined)('migrate', () => {
-  const { lab } = labForTests({ name: 'migrations', nodes: [...nodes, 'arbiter'], hosts: 'both-databases-and-stacks' });
+  const hosts = 'both-databases-and-volumes';
+  const { lab } = labForTests({ name: 'migrations', nodes: [...nodes, 'arbiter'], hosts, volumes: true });
   const folder = mkdtempSync(path.join(tmpdir(), 'relais-migrations-'));
   afterAll(() => rmSync(folder, { recursive: true }));
   const { on, relais, readAll, run, serving } = adminOf(lab, () => folder);
@@ -45,6 +47,7 @@ nodes: { web1: ${addressOf('web1')}, web2: ${addressOf('web2')} }
 arbiter: ${addressOf('arbiter')}
 fencing: none
 failover: patient
+backups: none
 ${servicesAt(ip())}`,
     });
   };
@@ -92,6 +95,25 @@ ${servicesAt(ip())}`,
     expect(await order('shop')).toBe('2');
   };
 
+  const versionsInVolume = async (): Promise<string> =>
+    on(await serving(), `sqlite3 ${files}/versions.db 'SELECT group_concat(number) FROM versions'`);
+
+  const restoreSqliteInVolume = async (output: string): Promise<void> => {
+    const [, node = '', restore = ''] = /on (\w+): (\S+ restore \S+ \S+ \S+)/.exec(output) ?? [];
+    expect(await versionsInVolume(), output).toBe('');
+    await on(node, restore);
+    expect([await versionsInVolume(), await on(node, `find ${files} ! -uid 1000`)]).toEqual(['1,2', '']);
+  };
+
+  /** As an admin does who uses Pacemaker's own commands. Returns the new node. */
+  const moveWithoutRelais = async (): Promise<string> => {
+    const [from, to] = (await serving()) === 'web1' ? nodes : ([nodes[1], nodes[0]] as const);
+    await on(from, `crm_resource --resource web-ip --move --node ${to}; crm_resource --wait`);
+    await vi.waitFor(async () => expect(await serving()).toBe(to), patiently(120_000));
+    await on(from, 'crm_resource --resource web-ip --clear');
+    return to;
+  };
+
   it('makes the tables in the first apply', async () => {
     await everywhere(prepareNode);
     write(1);
@@ -135,12 +157,64 @@ ${servicesAt(ip())}`,
     expect(output).toMatch(/no_such_column[\s\S]*The old version keeps serving/);
     expect(output).not.toContain('not-as-before');
     if (site === 'shop') await restoreSqlite(output);
+    if (site === 'stack') await restoreSqliteInVolume(output);
     if (site !== 'app') return;
     const hasColumn = `runuser -u postgres -- psql -Atc '\\d shop_order' orders | grep -c ^c3 || :`;
     const node = await serving();
     expect(await on(node, hasColumn)).toBe('1');
     await relais(...(/relais (backup restore .*)/.exec(output)?.[1] ?? '').split(' '), '--yes');
     expect([await on(node, hasColumn), await order(site)]).toEqual(['0', '2']);
+  });
+
+  describe('the mirrored volume', () => {
+    const inFiles = async (script: string) => on(await serving(), `cd ${files} || exit; ${script}`);
+    const contents = () => inFiles('grep -r . photos | sort');
+    let since = '';
+
+    it('has its files copied by both nodes, and no copy runs without a write', async () => {
+      await inFiles(`mkdir -p photos/2027; for name in a b 2027/c; do echo old >photos/$name; done
+        chown -R 1000:1001 photos; chmod 750 photos/2027`);
+      const copy = 'cat /var/lib/relais-volumes/stack/versions/present/files/photos/2027/c';
+      await vi.waitFor(() => everywhere(copy), patiently(150_000));
+      const start = `unit=relais-volume-stack.versions.service; ! systemctl -q is-active $unit || exit
+        systemctl start $unit; systemctl show -P Result $unit`;
+      const skipped = ['exec-condition', 'exec-condition'];
+      await vi.waitFor(async () => expect(await everywhere(start)).toEqual(skipped), patiently(120_000));
+    });
+
+    it('gets a single deleted file back', async () => {
+      since = await inFiles(`sleep 1; date '+%F %T'; sleep 1; rm -r photos/a photos/2027; echo new >photos/b`);
+      const listed = await relais('files', 'list', '/srv/volumes/stack', '--since', since);
+      expect(listed.match(/deleted|replaced|files.*/g)?.join(' ')).toBe(
+        'deleted files/photos/2027/c deleted files/photos/a replaced files/photos/b',
+      );
+      await relais('files', 'restore', `${files}/photos/a`, '--yes');
+      expect(await contents()).toBe('photos/a:old\nphotos/b:new');
+    });
+
+    it('ends its migration when it moves, and the next apply asks', async () => {
+      write(2, { stack: { number: 3 } });
+      await inFiles('touch wait');
+      const when = (_: string, stderr: string): boolean => stderr.includes('stack 3 begins');
+      const { exitCode, stderr } = await runRelais(folder, apply, { signal: 'SIGINT', when });
+      expect(exitCode, stderr).toBeGreaterThan(128);
+      await moveWithoutRelais();
+      await vi.waitFor(async () => expect(await order('stack')).toBe('2'), patiently(120_000));
+      await inFiles('rm wait');
+      expect(await everywhere('podman ps -q --filter label=relais.stack=stack.trial')).toEqual(['', '']);
+      expect(await fail(...apply)).toContain('relais migration again stack');
+      await relais('migration', 'done', 'stack');
+      expect(await versionsInVolume()).toBe('1,2');
+    });
+
+    it('gets deleted and replaced files back on the other node, with their owners', async () => {
+      const restore = ['files', 'restore', `${files}/photos`, '--since', since, '--yes'];
+      await relais(...restore);
+      expect(await contents()).toBe('photos/2027/c:old\nphotos/a:old\nphotos/b:new');
+      await relais(...restore, '--replaced');
+      expect(await contents()).toBe('photos/2027/c:old\nphotos/a:old\nphotos/b:old');
+      expect(await inFiles('find photos ! -uid 1000 -o ! -gid 1001; stat -c %a photos/2027')).toBe('750');
+    });
   });
 
   it('continues without a killed apply, and the next one waits for it', async () => {
@@ -165,11 +239,8 @@ ${servicesAt(ip())}`,
   });
 
   it('asks before it runs again if the service has moved after an interruption', async () => {
-    const [from, to] = (await serving()) === 'web1' ? nodes : ([nodes[1], nodes[0]] as const);
     await interrupt(5, 'SIGINT');
-    await on(from, `crm_resource --resource web-ip --move --node ${to}; crm_resource --wait`);
-    await vi.waitFor(async () => expect(await serving()).toBe(to), patiently(120_000));
-    await on(from, 'crm_resource --resource web-ip --clear');
+    const to = await moveWithoutRelais();
     await everywhere('rm /srv/signs/wait');
     expect(await fail(...apply)).toContain('relais migration again shop.test');
     expect([await order('shop'), await runsOfShop()]).toEqual(['4', '12345']);

@@ -69,9 +69,19 @@ ExecStart=${gunicorn('127.0.0.1:8000')}
 `,
 });
 
+/** Notes its version in SQLite, on the mirrored volume. It waits while that has the file `wait`. */
+const noteVersion = ({ number, fails }: Version): string => `import os, sqlite3, time
+print("stack ${number} begins", flush=True)
+while os.path.exists("/files/wait"):
+    time.sleep(0.2)
+sqlite3.connect("/files/versions.db").executescript("""PRAGMA journal_mode=WAL; CREATE TABLE IF NOT EXISTS versions (number);
+${fails ? 'DELETE FROM versions' : `INSERT INTO versions VALUES (${number})`}""")
+`;
+
 /** The image is empty, and gets the host's /usr. */
 export const stackFiles = (version: Version) => ({
   ...django('stack/code', version),
+  'stack/code/note.py': noteVersion(version),
   'stack/compose.yaml': `services:
   app:
     image: localhost/empty:1
@@ -116,7 +126,7 @@ export const servicesAt = (ip: string): string => `services:
         app.test: { proxy: "http://127.0.0.1:8000", database: orders }
         stack.test:
           compose: { file: ./stack/compose.yaml, volumes: { /usr: no, ./code: copy, files: sync } }
-          migrate: python3 manage.py migrate && id -u >>/files/runs
+          migrate: python3 note.py && python3 manage.py migrate && id -u >>/files/runs
   app:
     unit: { name: app, file: ./app.service, environment: ./app.env, folder: ./app, packages: [python3-django, python3-psycopg2, gunicorn] }
     expect: http://127.0.0.1:8000/
