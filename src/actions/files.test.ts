@@ -5,15 +5,20 @@ import type { Command } from '../command/command.ts';
 import type { ActionEnvironment } from './action-context.ts';
 import { restoreFiles } from './files.ts';
 
-const restore = async (folder: string, lists: Readonly<Record<string, string>>) => {
+const restore = async (
+  folder: string,
+  lists: Readonly<Record<string, string>>,
+  stillCopied: readonly string[] = [],
+) => {
   const { config, text } = stackOf(app('volumes: [media:/m]'), 'volumes: { media: sync }');
   assert(config, text);
   const restoredOn: string[] = [];
   const startHost = (name: string) => {
-    const run = async ({ argv: [program, verb] }: Command) => {
+    const run = async ({ argv }: Command) => {
+      const [[program], verb] = [argv, argv.find((word) => word === 'restore')];
       if (verb === 'restore') restoredOn.push(name);
       const stdout = program === 'date' ? '100 now' : verb === 'restore' ? 'back 1' : lists[name];
-      return { exitCode: 0, stdout, stderr: '' };
+      return { exitCode: Number(program === 'test' && !stillCopied.includes(name)), stdout, stderr: '' };
     };
     return { host: { name, run, close: async () => {} }, ready: Promise.resolve() };
   };
@@ -42,6 +47,14 @@ it('names the files that only the passive node has', async () => {
   const lists = { web1: 'mounted\ndeleted 5 1 media/a\n', web2: 'deleted 5 1 media/a\ndeleted 5 1 media/b\n' };
   const { diagnostics } = await restore('/srv/volumes/shop/', lists);
   expect(diagnostics).toMatchObject([{ detail: 'media/b', remedy: expect.stringContaining('relais move web web2') }]);
+});
+
+it('uses the versions of Syncthing until an apply has moved the folder onto its volume', async () => {
+  const lists = { web1: '', web2: 'deleted 5 1 media/a\n' };
+  expect(await restore('/srv/volumes/shop', lists, ['web1', 'web2'])).toMatchObject({
+    paths: ['media/a'],
+    diagnostics: [],
+  });
 });
 
 it('fails if no node has the volume mounted', async () => {

@@ -54,7 +54,7 @@ export const restoreFiles = async (
 ): Promise<FilesEnd> => {
   const source = findSource(config, named);
   if (source === undefined) return { diagnostics: [notCopied(config, named)] };
-  const { folder, volume, isNamed } = source;
+  const { folder, isNamed } = source;
   const words = timeWords(since);
   if (words === undefined) return { diagnostics: [noTime(since)] };
   await using open = await openHosts(config, context);
@@ -63,6 +63,7 @@ export const restoreFiles = async (
   if (first === undefined) return { diagnostics };
   const time = await timeOn(first, words);
   if (time === undefined) return { diagnostics: [...diagnostics, noTime(since)] };
+  const volume = source.volume && (await isStillCopied(folder, open.hosts)) ? undefined : source.volume;
   const kept = await Promise.all(
     [...open.hosts.values()].map(async (host) => {
       const answer = await host.run(listDeleted(volume ?? folder, time.seconds, version), { signal: context.signal });
@@ -101,7 +102,6 @@ interface Source {
   readonly volume?: ReturnType<typeof mirroredFoldersOf>[number];
 }
 
-/** A folder that moves onto its volume is in both lists, so volumes come first. */
 const sourcesOf = (config: ClusterConfig): readonly Source[] => [
   ...mirroredFoldersOf(config).map((volume) => ({ folder: volume.folder, volume })),
   ...copiedFolders(config).map(({ path: folder }) => ({ folder })),
@@ -116,6 +116,12 @@ const findSource = (
   const source = sourcesOf(config).find(({ folder }) => wanted.startsWith(`${folder}/`));
   const below = encodePath(wanted.slice(`${source?.folder}/`.length));
   return source && { ...source, isNamed: (path) => `${path}/`.startsWith(below) };
+};
+
+/** The file may ask for a volume that no apply has filled yet. */
+const isStillCopied = async (folder: string, hosts: ReadonlyMap<string, Host>): Promise<boolean> => {
+  const asked = [...hosts.values()].map((host) => host.run(command('test', '-d', `${folder}/.stfolder`)));
+  return (await Promise.all(asked)).every(({ exitCode }) => exitCode === 0);
 };
 
 const encodePath = (path: string): string =>
@@ -193,7 +199,7 @@ const keptElsewhere = (node: string, files: readonly KeptFile[], service: string
   });
 
 const notCopied = (config: ClusterConfig, named: string): Diagnostic => {
-  const folders = [...new Set(sourcesOf(config).map(({ folder }) => folder))];
+  const folders = sourcesOf(config).map(({ folder }) => folder);
   return fault('files/not-copied', {
     message: `${named} is not a replicated folder in ${config.file}, so no node keeps its deleted files.`,
     remedy:

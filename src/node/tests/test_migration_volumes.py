@@ -40,6 +40,10 @@ class Mounts(unittest.TestCase):
             self.addresses.add("192.0.2.1")
         self.assertEqual(self.mounted, {FOLDER})
 
+    def test_a_folder_that_has_not_moved_onto_its_volume_is_none(self):
+        with patch.object(volumes, "succeeds", return_value=True), volumes.with_volumes([FOLDER]) as found:
+            self.assertEqual(found, [])
+
     def test_the_command_is_ended_when_its_volume_leaves(self):
         self.mounted.add("/")
         self.assertEqual(job.run_on(["/"], "sh", "-c", "exit 3"), 3)

@@ -26,11 +26,15 @@ def with_volumes(folders: Collection[str]) -> Iterator[list[str]]:
         for path in sorted(glob.glob(f"{SETTINGS}/*.json")):
             name = os.path.basename(path).removesuffix(".json")
             settings: Settings = read_json(path)
-            if settings["folder"] in folders:
-                if not os.path.ismount(settings["folder"]):
-                    take(name)
+            if (folder := settings["folder"]) not in folders:
+                continue
+            if not (was_mounted := os.path.ismount(folder)):
+                take(name)
+            # It stays a plain folder while Syncthing still copies it.
+            if os.path.ismount(folder):
+                found.append(folder)
+                if not was_mounted:
                     taken.callback(give_back, name, settings["address"])
-                found.append(settings["folder"])
         yield found
 
 
