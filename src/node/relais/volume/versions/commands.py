@@ -35,8 +35,7 @@ def main() -> None:
     try:
         match sys.argv[1:]:
             case ["keep", name]:
-                with resting():
-                    Versions(name).keep()
+                Versions(name).keep()
             case ["list" | "list-at" as verb, name, since]:
                 Versions(name).print_list(float(since), is_at_time=verb == "list-at")
             case ["restore", name]:
@@ -46,17 +45,6 @@ def main() -> None:
     except OSError as error:
         log(str(error))
         sys.exit(1)
-
-
-@contextmanager
-def resting() -> Iterator[None]:
-    """The timer waits for this process. So the work gets a tenth of the time at most."""
-    began = time.monotonic()
-    try:
-        yield
-    finally:
-        if (took_s := time.monotonic() - began) > 6:
-            time.sleep(min(9 * took_s, LONGEST_PAUSE_S))
 
 
 class Versions:
@@ -82,12 +70,17 @@ class Versions:
         # `relais status` names a copy that is behind.
         if state is None or not state["isComplete"] or not state["record"]["isInUse"]:
             return
-        with self.volume.lock("versions"), self.reporting():
-            with self.snapshot() as keeper:
+        keeper = None
+        try:
+            with self.volume.lock("versions"), self.reporting(), self.snapshot() as keeper:
                 keeper.run()
             if keeper.is_complete:
                 touch(seen := f"{self.volume.run}/versions-seen")
                 os.utime(seen, (began, began))
+        finally:
+            # The timer waits for this process. So the comparison gets a tenth of the time.
+            if keeper and keeper.took_s > 6:
+                time.sleep(min(9 * keeper.took_s, LONGEST_PAUSE_S))
 
     @contextmanager
     def reporting(self) -> Iterator[None]:

@@ -22,7 +22,7 @@ class Keeper:
     def __init__(self, history: History, top: str, is_excepted: Callable[[str], object], spare_bytes: int) -> None:
         """Nothing may change `top`. `is_excepted` gets paths that begin with a slash."""
         self.history, self.top, self.is_excepted, self.spare_bytes = history, top, is_excepted, spare_bytes
-        self.kept, self.until = history.new_folder(), time.monotonic() + COPY_S
+        self.kept, self.began, self.took_s = history.new_folder(), time.monotonic(), 0.0
         self.failures: list[str] = []
         self.is_complete = True
 
@@ -36,6 +36,7 @@ class Keeper:
                 waiting += self.follow_folder(folder)
             except OSError as error:
                 self.note(folder, error)
+        self.took_s = time.monotonic() - self.began
         remove(self.history.draft)
         if os.path.exists(self.kept):
             run("sync", "-f", self.kept)
@@ -87,7 +88,7 @@ class Keeper:
         if stat.S_ISDIR(now.st_mode):
             os.mkdir(copy, 0o700)
             entries.give_rights(source, copy)
-        elif time.monotonic() > self.until:
+        elif time.monotonic() > self.began + COPY_S:
             self.is_complete = False
         elif shutil.disk_usage(self.history.folder).free < now.st_size + self.spare_bytes:
             needed = (now.st_size + self.spare_bytes) / (1 << 30)
