@@ -60,6 +60,7 @@ class Versions(unittest.TestCase):
     def test_a_deleted_folder_returns_with_owners_modes_times_and_links(self):
         name = os.fsdecode(b"files/2027/caf\xe9 \n" + 240 * b"x")
         self.write(name)
+        os.setxattr(self.top / name, "user.type", b"image")
         (self.top / "files/2027/link").symlink_to("/etc/passwd")
         paths = [self.top / each for each in (name, "files/2027/link", "files/2027")]
         self.look()
@@ -75,6 +76,7 @@ class Versions(unittest.TestCase):
         self.restore()
         self.assertEqual([(each.st_uid, each.st_gid, each.st_mode) for each in map(os.lstat, paths)], rights)
         self.assertEqual((paths[0].read_bytes(), paths[0].stat().st_mtime_ns), (b"one", written))
+        self.assertEqual(os.getxattr(paths[0], "user.type"), b"image")
         self.assertEqual(sorted(os.listdir(paths[2])), [paths[0].name, "link"])
 
     def test_files_return_as_they_were_at_a_time_and_that_can_be_undone(self):
