@@ -41,8 +41,7 @@ sub services {
     open my $in, '<', $list or return;
     while (<$in>) {
         my ($name, $ip, $folder) = /^(\S+) (\S+) (.+)$/ or next;
-        # A mirrored volume belongs to root. An apply may just have put one in the folder's place.
-        my $uid = (stat $folder)[4] || next;
+        my $uid = (stat $folder)[4] || next;    # root's: an apply has just put a mirrored volume in its place
         # The user of containers may have the number of another account.
         my $own = $folder =~ m{^/srv/volumes/([^/]{1,24})} ? 'compose-' . lc $1 : '';
         my $user = (getpwnam($own) // -1) == $uid ? $own : getpwuid($uid) // next;

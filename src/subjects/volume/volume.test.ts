@@ -80,10 +80,10 @@ describe('relais check', () => {
     ['no answer', '', `${fit}end`, ['check/volume-unknown web1']],
     ['files on one node', `${fit}end`, `${fit}files shop\nend`, ['check/volume-data-left web2']],
     ['a stack that runs on Syncthing', `${fit}copied shop\nend`, `${fit}copied shop\nend`, ['check/volume-move undefined']],
-    ['files that fit', `${fit}files shop\nused shop ${2 ** 33} 9\nend`, `${fit}files shop\nend`, []],
+    ['files that fit', `${fit}files shop\nused shop ${2 ** 32} 9\nend`, `${fit}files shop\nend`, []],
     [
       'small files that do not fit, on either node',
-      `${fit}files shop\nused shop ${2 ** 33} 2000000\nend`,
+      `${fit}files shop\nused shop ${2 ** 32} 2000000\nend`,
       `${fit}files shop\nimage shop ${2 ** 34}\nend`,
       ['check/volume-no-room web1'],
     ],

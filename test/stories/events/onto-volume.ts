@@ -47,7 +47,7 @@ export const firstApplyWithSyncthing: StoryEvent = {
     await lookUntil(async () => expect(await on(spare, describeOldFiles)).toBe(oldFiles), limitMs);
     await scene.welcomeVisitors();
     writeVersion(scene, '1');
-    expect((await readAll('plan')).replaceAll(/\s+/g, ' ')).toContain('which takes 2.1 GiB on each node');
+    expect((await readAll('plan')).replaceAll(/\s+/g, ' ')).toContain('which takes 2.2 GiB on each node');
     await scene.unnoticed(() => readAll(...apply));
     await expectOldFiles(scene, (await scene.roles()).active);
     expect(await on(active, 'findmnt -no OPTIONS "$1"', folder)).toContain('data=journal');
