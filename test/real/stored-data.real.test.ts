@@ -38,7 +38,12 @@ done`;
 
 /** A lab with an admin's folder, and the cases that hold however the shop of 100ab147 has come there. */
 const shopIn = (name: string, engine: keyof typeof queries) => {
-  const { lab } = labForTests({ name, nodes: [...nodes, 'arbiter'], hosts: 'both-databases-and-volumes', volumes: true });
+  const { lab } = labForTests({
+    name,
+    nodes: [...nodes, 'arbiter'],
+    hosts: 'both-databases-and-volumes',
+    volumes: true,
+  });
   const top = mkdtempSync(path.join(tmpdir(), 'relais-stored-'));
   const folder = path.join(top, 'shop');
   const { on, relais, status } = adminOf(lab, () => folder);

@@ -65,9 +65,7 @@ const judge = (folder: CopiedFolder, seen: SeenByNode, place: Place): readonly D
   const owner = ownerOf(folder, seen);
   const found = [...seen].flatMap(([host, { folders }]) => {
     const there = folders.get(path);
-    const isSettled =
-      changesOwner(folder, seen.get(host)) ||
-      'isOwner' in folder.program;
+    const isSettled = changesOwner(folder, seen.get(host)) || 'isOwner' in folder.program;
     return there === undefined
       ? []
       : judgeFolder({ path, host, there, place }, owner.kind === 'user' && !isSettled ? owner.user : '');

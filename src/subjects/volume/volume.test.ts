@@ -79,7 +79,12 @@ describe('relais check', () => {
     ['a full disk', `${fit}end`, `drbd\nfree ${2 ** 31}\nend`, ['check/volume-no-room web2']],
     ['no answer', '', `${fit}end`, ['check/volume-unknown web1']],
     ['files on one node', `${fit}end`, `${fit}files shop\nend`, ['check/volume-data-left web2']],
-    ['a stack that runs on Syncthing', `${fit}copied shop\nend`, `${fit}copied shop\nend`, ['check/volume-move undefined']],
+    [
+      'a stack that runs on Syncthing',
+      `${fit}copied shop\nend`,
+      `${fit}copied shop\nend`,
+      ['check/volume-move undefined'],
+    ],
     ['files that fit', `${fit}files shop\nused shop ${2 ** 32} 9\nend`, `${fit}files shop\nend`, []],
     [
       'small files that do not fit, on either node',

@@ -21,7 +21,12 @@ const apply = ['apply', '--yes', '--output', 'plain'];
 const running = ['shop-app', 'shop-mailer', 'shop-needed'];
 
 describe.skipIf(impossible !== undefined)('a stack with overlap', () => {
-  const { lab } = labForTests({ name: 'stack-overlap', nodes: [...nodes, 'arbiter'], hosts: 'both-databases-and-volumes', volumes: true });
+  const { lab } = labForTests({
+    name: 'stack-overlap',
+    nodes: [...nodes, 'arbiter'],
+    hosts: 'both-databases-and-volumes',
+    volumes: true,
+  });
   const folder = mkdtempSync(path.join(tmpdir(), 'relais-overlap-'));
   afterAll(() => rmSync(folder, { recursive: true }));
   const { on, relais, readAll, run, serving, status } = adminOf(lab, () => folder);

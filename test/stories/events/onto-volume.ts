@@ -53,7 +53,9 @@ export const firstApplyWithSyncthing: StoryEvent = {
     expect(await on(active, 'findmnt -no OPTIONS "$1"', folder)).toContain('data=journal');
     for (const node of scene.nodes) {
       expect(await on(node, 'stat -c "%U %a" "$1".before-volume-*', folder)).toBe('root 700');
-      expect(await scene.admin.tryOn(node, 'pgrep syncthing; ls /var/lib/relais-files')).toMatch(/^compose-app\.before\S+$/);
+      expect(await scene.admin.tryOn(node, 'pgrep syncthing; ls /var/lib/relais-files')).toMatch(
+        /^compose-app\.before\S+$/,
+      );
     }
   },
 };
