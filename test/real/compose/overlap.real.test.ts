@@ -21,12 +21,7 @@ const apply = ['apply', '--yes', '--output', 'plain'];
 const running = ['shop-app', 'shop-mailer', 'shop-needed'];
 
 describe.skipIf(impossible !== undefined)('a stack with overlap', () => {
-  const { lab } = labForTests({
-    name: 'stack-overlap',
-    nodes: [...nodes, 'arbiter'],
-    hosts: 'both-databases-and-volumes',
-    volumes: true,
-  });
+  const { lab } = labForTests({ name: 'stack-overlap', nodes, hosts: 'both-databases-and-stacks' });
   const folder = mkdtempSync(path.join(tmpdir(), 'relais-overlap-'));
   afterAll(() => rmSync(folder, { recursive: true }));
   const { on, relais, readAll, run, serving, status } = adminOf(lab, () => folder);
@@ -47,8 +42,8 @@ describe.skipIf(impossible !== undefined)('a stack with overlap', () => {
       ...stackFiles(version),
       'relais.yaml': `cluster: stack-overlap
 nodes: { web1: ${addressOf('web1')}, web2: ${addressOf('web2')} }
-arbiter: ${addressOf('arbiter')}
 fencing: none
+accept: [split-brain, asynchronous-files:shop]
 backups: none
 failover: patient
 services:

@@ -109,8 +109,9 @@ const cutWhenMounted = async (scene: Scene, mounted: string, before: () => Promi
   await untilTakenOver(scene, active);
   await expectAllOn(scene, spare);
   await expectOldFiles(scene, spare);
-  expect((await applied).exitCode).toBe(1);
+  // Once the nodes have their timers, the apply waits for the lost one.
   await scene.powerOn(active);
+  expect((await applied).exitCode).toBe(1);
 };
 
 export const cutsOnTheWay: StoryEvent = {
