@@ -1,8 +1,12 @@
+import { spawnSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { expect, it } from 'vitest';
 import { readConfig } from '../../config/read-config.ts';
 import { desiredState } from '../desired.ts';
 import type { SharedElement } from '../element.ts';
-import { sharedChanges } from './common-secrets.ts';
+import { sharedChanges, sharedKind } from './common-secrets.ts';
 
 const authorityFor = (site: string, address = '10.77.5.10/24'): readonly SharedElement[] => {
   const text = `cluster: my
@@ -39,4 +43,15 @@ it('a new one is made for a domain that it may not sign for, and the plan says w
   ]);
   // Whoever trusts the authority of one firm in the United Kingdom is not to trust it for all others.
   expect(told(authorityFor('one.co.uk'), authorityFor('two.co.uk'))).toHaveLength(1);
+});
+
+it('reads the digest of the files on a server that has only perl-base', () => {
+  using top = mkdtempDisposableSync(`${tmpdir()}/relais-shared-`);
+  mkdirSync(`${top.path}/Digest`);
+  for (const [name, text] of Object.entries({ a: 'one', b: 'two', 'Digest/SHA.pm': 'die' }))
+    writeFileSync(`${top.path}/${name}`, text);
+  const element = { ...authorityFor('my.test')[0], folder: top.path, files: ['a', 'b'] } as SharedElement;
+  const [program = '', ...words] = sharedKind.query(element).argv;
+  const { stdout } = spawnSync(program, words, { env: { ...process.env, PERL5LIB: top.path }, encoding: 'utf8' });
+  expect(stdout).toBe(`${createHash('sha256').update('onetwo').digest('hex')}\n`);
 });

@@ -5,17 +5,14 @@ import type { Change, ElementKind } from '../element-kind.ts';
 
 /**
  * Prints the digest of all files, then their purpose. An empty file, as a power cut leaves it, counts as missing.
- * A bare Debian has perl-base alone, without Digest::SHA, and none of the files.
+ * A bare Debian has perl-base alone, without Digest::SHA. So may a single server that has the files of its backups.
  */
 const body = `my ($folder, @files) = @ARGV;
 -s "$folder/$_" or return $code = 3 for @files;
-require Digest::SHA;
-my $all = Digest::SHA->new(256);
-for my $name (@files) {
-  open my $file, "<", "$folder/$name" or die "$folder/$name: $!\\n";
-  $all->addfile($file);
-}
-print $all->hexdigest, "\\n";
+open my $sum, "-|", "bash", "-c", 'set -o pipefail; cat -- "$@" | sha256sum', "bash", map { "$folder/$_" } @files or die "bash: $!\\n";
+my ($digest) = split " ", <$sum>;
+close $sum or die "$folder can't be read\\n";
+print "$digest\\n";
 if (open my $purpose, "<", "$folder/purpose") { print <$purpose> }`;
 
 export const sharedKind: ElementKind<SharedElement> = {
