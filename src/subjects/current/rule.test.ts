@@ -100,6 +100,13 @@ print(json.dumps([[cluster.do(*event.split()) for event in step.split(", ")] and
   ) as Promise<readonly string[]>;
 
 describe.skipIf(!hasPython)('the record of current nodes', () => {
+  it('lets a running server keep its visitors until its first apply has started Corosync', async () => {
+    const program = `keeper = Cluster("ab", True).running["a"]
+def why_at(now, members): return keeper.look(Sight(now, now, frozenset(members), False, False, {})) or keeper.why
+print(json.dumps([why_at(0, ""), why_at(60, ""), why_at(61, "a"), why_at(70, "a")]))`;
+    expect(await python(program, {})).toEqual(['', '', '', 'quorum']);
+  });
+
   it.each<[string, Kind, Readonly<Record<string, string>>]>([
     ['a survivor goes on, also after its reboot', 'an arbiter', { 'off a': 'b', 'off b, on b': 'b' }],
     ['a node that was off waits', 'an arbiter', { 'off a': 'b', 'off b, on a': 'refused', 'on b': 'a' }],

@@ -179,7 +179,9 @@ class Keeper:
 
     def judge(self, sight: Sight, *, is_known: bool, is_checked: bool) -> Why:
         """`is_checked`: the arbiter has just shown that this disk is not from a snapshot."""
-        no_quorum_s = self.lasts("no quorum", sight, holds=not sight.has_quorum and not sight.has_address)
+        # The first apply starts this program before Corosync, and the server may have visitors already.
+        has_begun = self.disk.record.number > 0 or bool(sight.members)
+        no_quorum_s = self.lasts("no quorum", sight, holds=has_begun and not sight.has_quorum and not sight.has_address)
         # This program starts again with Corosync.
         if self.excused_until is None or not sight.members:
             self.excused_until = sight.now + (REJOIN_S if sight.has_address else 0)
