@@ -7,6 +7,7 @@
   volume alone NAME             for DRBD: takes the other node out of the record
   volume recover NAME           for `relais recover`: this node's copy counts, unless a member has a complete one
   volume fill|switch|filled NAME   for `relais apply`: see switch.py
+  volume room NAME BYTES, volume commit NAME   for `relais adopt`: see direct.py
 """
 
 import os
@@ -15,7 +16,7 @@ import sys
 from contextlib import suppress
 
 from relais.system.output import log, report
-from relais.volume import alone, mount
+from relais.volume import alone, direct, mount
 from relais.volume.places import Volume
 
 # drbd.conf(5), fence-peer: the other copy is outdated.
@@ -35,6 +36,10 @@ def main() -> None:
                 from relais.volume.switch import VERBS
 
                 VERBS[verb](Volume(name))
+            case ["room", name, room]:
+                direct.make_room(Volume(name), int(room))
+            case ["commit", name]:
+                direct.commit(Volume(name))
             case ["release", name]:
                 mount.release(Volume(name))
             case ["snapshot", name, folder]:
