@@ -31,6 +31,8 @@ export interface FirstLines {
   readonly ofService: readonly string[];
   /** `compose:` with its fields. */
   readonly own: readonly string[];
+  /** It has `sync` volumes, and can do without a mirrored volume. */
+  readonly isCopied: boolean;
   /** The same as the value of a site, with a comment. Absent if it needs more explanation or room. */
   readonly inOneLine?: string;
 }
@@ -107,7 +109,8 @@ export const firstLines = (file: string, shown: string, disk: Disk, newStack?: N
     port === undefined && asAny.length + names.size === 0
       ? oneLine({ file: shown, ...(mayOverlap && { overlap: 'yes' }) }, volumes, kinds.includes('valkey'))
       : undefined;
-  return { engine: database, ofService, own, ...(inOneLine && { inOneLine }) };
+  const isCopied = Object.values(volumes).includes('sync') && !kinds.includes('other database');
+  return { engine: database, ofService, own, isCopied, ...(inOneLine && { inOneLine }) };
 };
 
 /** `data` and `./data` need two folders. */

@@ -145,6 +145,7 @@ export const makeStack = (asked: StackOptions, given: Disk): Stack => {
     serviceOfPin: new Map(containers.map((each) => [each.pin, each.name])),
     builds: new Map(programs.flatMap(({ pin, build }) => (build === undefined ? [] : [[pin, build]]))),
     packages: packagesFor(database),
+    hasServer,
     containers: containers.map((each) => `${name}-${each.name}`),
     images: [...new Map(containers.map(({ pin, reference }) => [pin, { pin, reference }])).values()],
     ports: ports.filter(({ ip }) => ip === '').map(portText),

@@ -18,6 +18,8 @@ export interface Stack {
   readonly builds: ReadonlyMap<string, Build>;
   /** Debian packages that its database needs. */
   readonly packages: readonly string[];
+  /** One of its containers is a server such as MongoDB, with its data in a `sync` volume. */
+  readonly hasServer?: boolean;
   /** Behind a site, a stack has its own. */
   readonly valkey?: OwnValkey | undefined;
   /** The number of the user who owns the copied volumes; absent without any. */
