@@ -1,7 +1,7 @@
 /** `relais adopt`: a stack that Docker runs on one node goes to the cluster, with its data. It is no part of an apply, whose undo would lose new writes. */
 import { command, script, withTimeout } from '../command/command.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
-import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
+import { type Diagnostic, fault, warning } from '../diagnostic/diagnostic.ts';
 import type { Host } from '../hosts/host.ts';
 import { printableLine } from '../hosts/printable.ts';
 import { runCommands, runStepOn } from '../hosts/run-commands.ts';
@@ -18,7 +18,13 @@ export interface AdoptOptions {
   /** A site, or the name of a stack. */
   readonly named: string;
   /** Is asked after the rehearsal. */
-  readonly agrees: (stack: string, pauseS: number) => Promise<boolean>;
+  readonly agrees: (stack: string, rehearsal: Rehearsal) => Promise<boolean>;
+}
+
+export interface Rehearsal {
+  readonly pauseS: number;
+  /** A warning that the trial has failed, and is repeated in the pause. */
+  readonly untried?: Diagnostic | undefined;
 }
 
 export type Adopted = 'adopted' | 'unchanged' | 'declined' | readonly Diagnostic[];
@@ -64,12 +70,18 @@ export const adoptStack = async (
     return [noProject(name, `does not wait for containers of ${replaces} on any node`)];
   const asBefore = 'Docker serves as before, with all its data.';
   if (holder !== undefined) {
-    const rehearse = command(adoptProgram, 'rehearse', name, service);
+    const rehearse = command(
+      adoptProgram,
+      'rehearse',
+      name,
+      service,
+      ...(server?.compose?.stack?.hasServer ? ['own-server'] : []),
+    );
     const output = await follow((report) =>
       step(report, holder, 'rehearse it, while Docker serves', rehearse, asBefore),
     );
     if (typeof output !== 'string') return output;
-    if (!(await agrees(name, Number(/^pause (\d+)$/m.exec(output)?.[1])))) return 'declined';
+    if (!(await agrees(name, readRehearsal(name, holder.name, output)))) return 'declined';
   }
   return await follow(async (report) => {
     if (holder !== undefined) await step(report, holder, `move ${name} out of Docker`, switchOver(name), asBefore);
@@ -81,6 +93,22 @@ export const adoptStack = async (
       await step(report, holder, 'wait for its page', wait, `${late} To see why: relais logs ${name}.`);
     return 'adopted' as const;
   });
+};
+
+const readRehearsal = (name: string, host: string, output: string): Rehearsal => {
+  const [, failure] = /^tries the containers[^\n]*\n(.*)^untried$/ms.exec(output) ?? [];
+  return {
+    pauseS: Number(/^pause (\d+)$/m.exec(output)?.[1]),
+    untried:
+      failure === undefined
+        ? undefined
+        : warning('containers/untried', {
+            host,
+            message: `The trial of ${name} has failed, perhaps only because its server was writing while its files were copied.`,
+            detail: lastLines(failure),
+            remedy: 'The trial is repeated while visitors wait. If it fails again, Docker serves as before.',
+          }),
+  };
 };
 
 /** As a unit, it continues without the login. However it ends, `back` runs afterwards. */
@@ -107,11 +135,14 @@ const notAdopted = (name: string, host: string, output: string, outcome: string)
   fault('containers/not-adopted', {
     host,
     message: `The adoption of ${name} has failed. ${outcome}`,
-    detail: output
-      .trim()
-      .split('\n')
-      .slice(-10)
-      .map((line) => printableLine(line, 400))
-      .join('\n'),
+    detail: lastLines(output),
     remedy: `Correct the cause, and type again: relais adopt ${name}`,
   });
+
+const lastLines = (output: string): string =>
+  output
+    .trim()
+    .split('\n')
+    .slice(-10)
+    .map((line) => printableLine(line, 400))
+    .join('\n');

@@ -1,4 +1,5 @@
 /** `relais exec`, `relais restart` and `relais adopt`: work with the containers of a stack. */
+import type { Rehearsal } from '../../actions/adopt.ts';
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
 import type { CliContext } from '../cli-context.ts';
 import type { Verb } from '../verb.ts';
@@ -76,12 +77,14 @@ export const adopt: Verb = (program, cliContext) => {
     .action(async (named: string, { file, yes }: { readonly file: string; readonly yes?: true }) => {
       const config = await (await import('../load-config.ts')).loadConfig(file, cliContext);
       if (config === undefined) return;
-      const [{ actionContext }, { adoptStack }, { askYes }] = await Promise.all([
+      const [{ actionContext }, { adoptStack }, { askYes }, { printDiagnostics }] = await Promise.all([
         import('../prepare-plan.ts'),
         import('../../actions/adopt.ts'),
         import('../ask-yes.ts'),
+        import('../print-diagnostics.ts'),
       ]);
-      const agrees = async (stack: string, pauseS: number): Promise<boolean> => {
+      const agrees = async (stack: string, { pauseS, untried }: Rehearsal): Promise<boolean> => {
+        if (untried !== undefined) printDiagnostics([untried], cliContext);
         const errors = pauseS > 45 ? ' After a minute they get an error.' : '';
         cliContext.err(
           `Visitors of ${stack} will wait for about ${pauseS} s, and for the stop of Docker's containers.${errors}\n`,

@@ -96,11 +96,6 @@ export interface Offered {
   readonly noMirror?: { readonly why: string; readonly remedy: string } | undefined;
 }
 
-const notAdopted = {
-  why: 'into which relais adopt can’t move the data of Docker',
-  remedy: 'Remove replaces:, and copy the data by hand: docs/volumes.md#begin-with-existing-data',
-};
-
 const dataKeyOf = ({ name, volumes }: ServiceRead): string =>
   volumes.find(({ isReadOnly }) => !isReadOnly)?.key ?? `${name}:/FOLDER`;
 
@@ -128,7 +123,7 @@ export const checkServices = (services: readonly ServiceRead[], offered: Offered
         !/search index/.test(role.why) &&
         services.some((each) => Object.hasOwn(fieldsOf(each.fields.depends_on), name));
       const others = isNeeded ? [asCache] : [asCache, leaveOut(name)];
-      const noMirror = wishes.front?.replaces === undefined ? offered.noMirror : notAdopted;
+      const { noMirror } = offered;
       if (noMirror !== undefined)
         refuse(
           'not-twice',

@@ -1,5 +1,6 @@
 /** The two projects of docker-server.sh. Their probes find the data in Docker as long as that has them. */
 import { pagesIn, type Site } from '../../stories/site.ts';
+import { mirroredProbes } from '../../support/probes/mirrored.ts';
 import { linesOn, type Probe } from '../../support/probes/probe.ts';
 import { stackProbes } from '../../support/probes/stack.ts';
 import { databaseName, probeOfTable } from '../../support/probes/tables.ts';
@@ -29,7 +30,7 @@ const addressOfCache = `"$(docker inspect -f '{{range .NetworkSettings.Networks}
 
 const ofApp = [
   either('app-db', table(`docker exec ${idOf('app-db')} psql -XAt -U ${databaseName} -c "$1"`), stackProbes.rows),
-  either('^/?app-app', uploadsIn('', '/var/lib/docker/volumes/app_uploads/_data'), stackProbes.uploads),
+  either('^/?app-app', uploadsIn('', '/var/lib/docker/volumes/app_uploads/_data'), mirroredProbes.uploads),
   either('app-cache', valkeyAt('', `-h ${addressOfCache}`), stackProbes.valkey),
 ];
 
@@ -86,6 +87,39 @@ volumes: { uploads: , settings: , db: }
   'shop/pages/index.php': pageOfVersion('1'),
 };
 
+/**
+ * Stands for MongoDB. It refuses a copy that was made while it ran. Its last write leaves the time of the file as it was, like one through mmap.
+ */
+const server = `<?php
+if (is_file('/store/lock') && file_get_contents('/store/lock') != fileinode('/store/lock')) { echo "torn files\\n"; exit(1); }
+if (!is_file('/store/mapped')) file_put_contents('/store/mapped', random_bytes(16));
+touch('/store/lock');
+file_put_contents('/store/lock', fileinode('/store/lock'));
+pcntl_async_signals(true);
+pcntl_signal(SIGTERM, function () {
+  $at = filemtime('/store/mapped');
+  file_put_contents('/store/mapped', random_bytes(16));
+  touch('/store/mapped', $at);
+  unlink('/store/lock');
+  exit;
+});
+while (true) sleep(1);
+`;
+
+/** Below /opt: `app` with a server of its own. */
+export const withServer: Readonly<Record<string, string>> = {
+  'app/pages/server.php': server,
+  'app/compose.yaml': (projects['app/compose.yaml'] ?? '').replace('[db, cache]', '[db, cache, store]').replace(
+    'volumes: { uploads: ,',
+    `  store:
+    image: localhost/mongo:8
+    command: [php, /pages/server.php]
+    restart: always
+    volumes: [store:/store, "./pages:/pages:ro"]
+volumes: { store: , uploads: ,`,
+  ),
+};
+
 export const dockerSite: Site = {
   name: 'story-docker',
   debian: '13',
@@ -97,7 +131,14 @@ export const dockerSite: Site = {
 nodes: { web1: ${web1}, web2: ${web2} }
 arbiter: ${arbiter}
 fencing: none
-services: { web: { address: ${addresses[0]}/24 } }
+services:
+  web:
+    address: ${addresses[0]}/24
+    nginx: { sites: { app.test: { compose: { file: ./compose.yaml, volumes: { files: sync } } } } }
+`,
+    // So that the hosts get DRBD.
+    'compose.yaml': `services: { app: { image: localhost/php:1, ports: ["80:80"], volumes: ["files:/files"] } }
+volumes: { files: }
 `,
   }),
 };

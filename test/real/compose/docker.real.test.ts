@@ -1,5 +1,8 @@
-/** A server on which Docker runs two stacks burns, gets a twin, loses its power, and ends with `docker compose up` again. */
-import { mkdirSync, readFileSync } from 'node:fs';
+/**
+ * A server on which Docker runs two stacks burns, gets a twin, loses its power, and ends with `docker compose up` again.
+ * `app` gets a mirrored volume, and Syncthing copies the files of `shop`.
+ */
+import { appendFileSync, mkdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect } from 'vitest';
 import { powerCut } from '../../stories/events/faults.ts';
@@ -10,7 +13,7 @@ import { limitMs, type Scene } from '../../stories/scene.ts';
 import { type StoryEvent, tell } from '../../stories/story.ts';
 import { databaseName } from '../../support/probes/tables.ts';
 import { owners } from '../../support/probes/work/owners.ts';
-import { dockerSite, projects } from './docker-site.ts';
+import { dockerSite, projects, withServer } from './docker-site.ts';
 
 const stacks = ['app', 'shop'] as const;
 
@@ -24,14 +27,18 @@ const objects = {
     CREATE TRIGGER doubles BEFORE INSERT ON names FOR EACH ROW SET NEW.id = 2 * NEW.id; INSERT INTO names VALUES (1, X'00ff0a')`,
 };
 
+const writeProjects = async ({ admin: { on } }: Scene, files: Readonly<Record<string, string>>): Promise<void> => {
+  for (const [name, text] of Object.entries(files))
+    await on('web1', 'mkdir -p "/opt/$(dirname "$1")"; printf %s "$2" >/opt/"$1"', name, text);
+};
+
 const oneServer: StoryEvent = {
   name: 'one server',
   happen: async (scene) => {
     const { on } = scene.admin;
     mkdirSync(scene.folder);
     await on('web1', readFileSync(path.join(import.meta.dirname, 'docker-server.sh'), 'utf8'));
-    for (const [name, text] of Object.entries(projects))
-      await on('web1', 'mkdir -p "/opt/$(dirname "$1")"; printf %s "$2" >/opt/"$1"', name, text);
+    await writeProjects(scene, projects);
     await on('web1', 'apt-get -qq install valkey-tools >/dev/null; install -d -o 1000 /opt/shop/uploads');
     for (const name of stacks) await on('web1', 'cd /opt/"$1" && docker compose up --detach', name);
     [scene.nodes, scene.addresses] = [['web1'], [scene.network.web1]];
@@ -64,6 +71,19 @@ const fire: StoryEvent = {
   },
 };
 
+const [inDocker, onVolume] = ['/var/lib/docker/volumes/app_store/_data/mapped', '/srv/volumes/app/store/mapped'];
+
+const ownServer: StoryEvent = {
+  name: 'a server of its own',
+  happen: async (scene) => {
+    const { on } = scene.admin;
+    await writeProjects(scene, withServer);
+    await on('web1', 'docker tag localhost/php:1 localhost/mongo:8; cd /opt/app && docker compose up --detach');
+    await on('web1', 'apt-get -qq update; apt-get -qq install acl attr >/dev/null');
+    await on('web1', 'setfacl -m user:4711:rw "$1" && setfattr -n user.note -v kept "$1"', inDocker);
+  },
+};
+
 const twin: StoryEvent = {
   name: 'twin',
   happen: async (scene) => {
@@ -72,6 +92,7 @@ const twin: StoryEvent = {
     await scene.unnoticed(async () => {
       const said = await readAll('twin', web1, web2, '--address', addresses[0], '--arbiter', arbiter, '--yes');
       expect(said).toMatch(/relais adopt app .*relais adopt shop /s);
+      appendFileSync(path.join(scene.folder, 'relais.yaml'), 'accept: [asynchronous-files:shop]\n');
       await relais(...apply);
     });
     const { verdict, findings } = await status();
@@ -84,17 +105,30 @@ const twin: StoryEvent = {
   },
 };
 
+const refusedAdoption: StoryEvent = {
+  name: 'a volume that has data',
+  happen: async ({ admin: { on, run } }) => {
+    const leaveData = '$1 take app && mkdir -p "$2" && touch "$2/old" && $1 release app';
+    await on('web1', leaveData, '/usr/local/lib/relais/volume', '/srv/volumes/app/uploads');
+    const { stderr } = await run('adopt', 'app', '--yes');
+    const [remedy] = /mv -T \S+\s+\S+/.exec(stderr) ?? [];
+    expect(remedy, stderr).toBeDefined();
+    await on('web1', `${remedy} && test -e /srv/volumes/app/uploads.old/old`);
+  },
+};
+
 const failedAdoption: StoryEvent = {
   name: 'an adoption that fails',
   happen: async (scene) => {
     const { on, run } = scene.admin;
     const ticks = `while sleep 0.1; do echo 'INSERT INTO ticks VALUES (now());'; done | docker exec -i app-db-1 psql -q -U ${databaseName}`;
+    await on('web1', 'touch --date=@$(date +%s) "$1"', inDocker);
     await on('web1', 'systemd-run --unit=ticks sh -c "$1"', ticks);
     await scene.unnoticed(async () => {
       const { exitCode, stderr } = await run('adopt', 'app', '--yes');
       expect([exitCode, stderr]).toEqual([
         1,
-        expect.stringMatching(/Docker serves as before.*Something still writes/s),
+        expect.stringMatching(/torn files.*adoption of app has failed.*Something still writes/s),
       ]);
     });
     await on('web1', 'systemctl stop ticks');
@@ -102,22 +136,24 @@ const failedAdoption: StoryEvent = {
 };
 
 /** The pause of so small a stack would be over before the power is. The other one is still Docker's, whose files nobody writes to the disk. */
-const holdInPause = `until [ "$(docker inspect -f '{{.State.Running}}' shop-app-1)" = false ]; do sleep 0.02; done
-systemctl kill --signal=STOP relais-adopt-shop
-for id in $(docker inspect -f '{{.Id}}' app-app-1 app-cache-1); do systemctl kill --signal=STOP docker-$id.scope || exit; done; sync
-test -e /var/lib/relais-stacks/shop.docker`;
+const holdInPause = `while docker inspect -f '{{.State.Running}}' app-app-1 app-store-1 | grep -q true; do sleep 0.02; done
+systemctl kill --signal=STOP relais-adopt-app
+systemctl kill --signal=STOP "docker-$(docker inspect -f '{{.Id}}' shop-app-1).scope" || exit; sync
+test -e /var/lib/relais-stacks/app.docker`;
 
 const cutAdoption: StoryEvent = {
   name: 'a power cut in the pause',
   happen: async (scene) => {
     const { on, run, relais } = scene.admin;
     await scene.fail(['web1'], async () => {
-      const adoption = run('adopt', 'shop', '--yes');
+      const adoption = run('adopt', 'app', '--yes');
       await on('web1', holdInPause);
       await scene.inLab('power', 'off', 'web1');
       expect((await adoption).exitCode).not.toBe(0);
     });
     await scene.powerOn('web1');
+    // It has no restart policy.
+    await on('web1', 'docker start shop-db-1');
     await lookUntil(() => relais('move', 'web', 'web1', '--yes'), limitMs);
   },
 };
@@ -138,9 +174,12 @@ const adopt: StoryEvent = {
       await scene.unnoticed(async () => expect(await readAll('adopt', name, '--yes')).toMatch(/wait for about \d+ s/));
     expect(await readAll('adopt', 'app')).toContain('runs it already');
     expect(await on('web1', 'docker ps --quiet')).toBe('');
+    expect(await owners.watch(scene)()).toEqual([]);
+    const describe = 'sha1sum <"$1"; getfacl -cnp "$1"; getfattr --only-values -n user.note "$1"';
+    expect(await on('web1', describe, onVolume)).toBe(await on('web1', describe, inDocker));
+    expect(await on('web1', describe, onVolume)).toMatch(/user:4711:rw.*kept/s);
     scene.nodes = ['web1', 'web2'];
     await expectObjects(scene, 'web2', `runuser -u postgres -- psql ${databaseName}`, 'mariadb');
-    expect(await owners.watch(scene)()).toEqual([]);
   },
 };
 
@@ -171,4 +210,7 @@ const composeUp: StoryEvent = {
   },
 };
 
-tell(dockerSite, [oneServer, fire, twin, failedAdoption, cutAdoption, adopt, powerCut, leave, composeUp, rebootAlone]);
+tell(dockerSite, [
+  ...[oneServer, fire, ownServer, twin, refusedAdoption, failedAdoption, cutAdoption, adopt],
+  ...[powerCut, leave, composeUp, rebootAlone],
+]);

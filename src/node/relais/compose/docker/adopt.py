@@ -1,13 +1,15 @@
 """Takes a stack over from Docker, with its volumes, its database and its keys. For `relais adopt`.
 
 The verbs of adopt-stack:
-    rehearse NAME SERVICE   copies all while Docker serves, tries the containers, and prints the pause to expect
+    rehearse NAME SERVICE [own-server]
+                            copies all while Docker serves, tries the containers, and prints the pause to expect
     switch NAME             visitors wait, Docker's containers stop, all is copied again, and the stack may start
     back NAME               after a switch that has failed or was cut off: Docker serves again
 
 In /var/lib/relais-stacks:
     NAME.docker    names the project. While it is there, the stack starts no container, and no visitor has used its data
     NAME.begun     these data are those of a rehearsal, and may be replaced
+    NAME.untried   the trial has failed on the files of a server that was running, so the switch repeats it
     NAME.stopped   the containers that a switch has stopped
     NAME.policies  whether Docker started them at a boot
     NAME.here, NAME.folders   see src/subjects/compose/in-docker.ts
@@ -20,11 +22,11 @@ import contextlib
 import fcntl
 import json
 import os
-import shutil
 import sys
 import time
 
 from relais.compose.docker.containers import Container, ask_page, containers_of
+from relais.compose.docker.files import Files
 from relais.compose.docker.keys import copy_keys
 from relais.compose.docker.servers import Servers, server_names
 from relais.compose.docker.tables import Postgresql, Server, compare_tables, copy_tables
@@ -34,7 +36,7 @@ from relais.compose.retry import keep_trying
 from relais.compose.servers.postgresql import ask, text
 from relais.contracts.stack_definition import StackDefinition
 from relais.system.addresses import is_local
-from relais.system.files import sync_path, write_file
+from relais.system.files import remove, sync_path, write_file
 from relais.system.output import report
 from relais.system.paths import PROGRAMS, held_port
 from relais.system.process import Failed, run
@@ -49,6 +51,7 @@ class Adoption:
             self.project = file.read().strip()
         with open(f"/etc/relais/stacks/{name}.json") as file:
             self.stack: StackDefinition = json.load(file)
+        self.files = Files(name, self.stack)
         (self.port,) = (port["published"] for each in self.stack["containers"] for port in each["ports"])
         # Those of the stack: it releases the visitors when it answers.
         self.pause = f"relais_stack_{name}", held_port(self.port)
@@ -60,37 +63,52 @@ class Adoption:
         write_file(self.mark(kind), content)
 
     # ---- The verbs ----
-    def rehearse(self, service: str) -> None:
+    def rehearse(self, service: str, *traits: str) -> None:
         containers = self.look()
+        self.files.mount(containers)
         if not os.path.exists(self.mark("begun")):
             self.check_empty()
-            check_room(list(self.folders(containers).values()))
+            self.files.check_room(containers)
             self.note("begun", "")
         report("copies the volumes")
-        self.copy_files(containers, is_still=False)
-        if self.folders(containers):
+        self.files.copy(containers, is_still=False)
+        if self.files.mounts() and not self.files.is_mirrored:
             report("waits until the other nodes have the files")
             run(f"{PROGRAMS}/hand-over", "prepare", service)
         run(f"{PROGRAMS}/stack", "prepare", self.name)
+        self.doubt_files()
         began = time.monotonic()
+        self.files.copy(containers, is_still=False)
         self.copy_data(containers, is_still=False)
-        report("tries the containers with these data")
-        run(f"{PROGRAMS}/stack", "rehearse", self.name)
+        try:
+            self.try_containers()
+            remove(self.mark("untried"))
+        except Failed as why:
+            if "own-server" not in traits:
+                raise
+            self.note("untried", "")
+            report(f"{why}\nuntried")
         report(f"pause {time.monotonic() - began:.0f}")
 
     def switch(self) -> None:
         containers = self.look()
         if not os.path.exists(self.mark("begun")):
             raise Failed("There was no rehearsal")
-        self.copy_files(containers, is_still=False)
+        self.files.copy(containers, is_still=False)
+        self.doubt_files()
         servers = server_names(self.stack)
         self.note("stopped", " ".join(each.id for each in containers.values() if each.runs))
         waiting.open_room(*self.pause, self.port)
         report("visitors wait")
         waiting.finish_requests(self.port)
         run("docker", "stop", *(each.id for name, each in containers.items() if name not in servers))
+        self.files.copy(containers, is_still=True)
+        # Before the tables are copied, because a trial may write to them.
+        if os.path.exists(self.mark("untried")):
+            self.try_containers()
         self.copy_data(containers, is_still=True)
-        run("sync", "-f", "/srv/volumes" if self.folders(containers) else ADOPTIONS)
+        self.files.commit()
+        run("sync", "-f", ADOPTIONS)
         # With `restart: always`, Docker would start them at the next boot.
         ids = [each.id for each in containers.values()]
         policies = {each.id: each.facts["HostConfig"]["RestartPolicy"]["Name"] or "no" for each in containers.values()}
@@ -100,8 +118,8 @@ class Adoption:
         # The stack starts now, so nothing after this may look like a failure.
         with contextlib.suppress(OSError):
             sync_path(ADOPTIONS)
-            for kind in "begun", "stopped", "policies":
-                os.unlink(self.mark(kind))
+            for kind in "begun", "untried", "stopped", "policies":
+                remove(self.mark(kind))
             run("docker", "stop", *ids)
 
     def back(self) -> None:
@@ -132,24 +150,9 @@ class Adoption:
             )
         return containers
 
-    def folders(self, containers: dict[str, Container]) -> dict[str, str]:
-        """Returns Docker's folder for each copied one of the stack."""
-        found = {}
-        for each in self.stack["containers"]:
-            for mount in (mount for mount in each["mounts"] if mount["kind"] == "copied"):
-                source = containers[each["name"]].source_of(mount["to"]) if each["name"] in containers else ""
-                if not os.path.isdir(source):
-                    raise Failed(f"In Docker, {each['name']} has no volume at {mount['to']}. Is it the same file?")
-                below = f"/{mount['below']}" if "below" in mount else ""
-                found[f"/srv/volumes/{self.name}/{mount['from']}"] = source.removesuffix(below)
-        return found
-
     def check_empty(self) -> None:
-        top, own = f"/srv/volumes/{self.name}", Servers(self.stack)
-        mounts = (mount for each in self.stack["containers"] for mount in each["mounts"] if mount["kind"] == "copied")
-        for folder in (f"{top}/{mount['from']}" for mount in mounts):
-            if os.path.isdir(folder) and os.listdir(folder):
-                raise Failed(f"{folder} has files already. To set them aside: mv -T {folder} {folder}.old")
+        self.files.check_empty()
+        own = Servers(self.stack)
         if (database := own.database()) and has_tables(database):
             raise Failed(f"The database {database.database} of the nodes has tables already. Dump it, and drop it")
         if (valkey := own.valkey()) and any(valkey.batches()):
@@ -157,19 +160,14 @@ class Adoption:
             raise Failed(f"The Valkey of {self.name} has keys already. To delete them: {flush}")
 
     # ---- The copy ----
-    def copy_files(self, containers: dict[str, Container], *, is_still: bool) -> None:
-        owner = self.stack.get("owner")
-        owners = [] if self.stack.get("keepsOwners") else [f"--chown={owner}:{owner}"]
-        # Nanoseconds count, or a change in the second of the last copy would be missed. 24: a file has vanished.
-        rsync = 'rsync --archive --no-D --numeric-ids --delete --modify-window=-1 "$@"'
-        rsync += "" if is_still else " || [ $? = 24 ]"
-        for target, source in self.folders(containers).items():
-            if os.path.islink(target):
-                raise Failed(f"{target} is a link")
-            run("sh", "-c", rsync, "sh", *owners, f"{source}/", f"{target}/")
+    def doubt_files(self) -> None:
+        self.files.doubt(os.path.getmtime(self.mark("begun")))
+
+    def try_containers(self) -> None:
+        report("tries the containers with these data")
+        run(f"{PROGRAMS}/stack", "rehearse", self.name)
 
     def copy_data(self, containers: dict[str, Container], *, is_still: bool) -> None:
-        self.copy_files(containers, is_still=is_still)
         docker, own = Servers(self.stack, containers), Servers(self.stack)
         if (source := docker.database()) and (target := own.database()):
             report(f"copies the database {source.database}")
@@ -200,15 +198,6 @@ def has_tables(database: Server) -> bool:
     name = database.database.encode().hex()
     count = run(*client, f"SELECT COUNT(*) FROM information_schema.TABLES WHERE HEX(TABLE_SCHEMA) = '{name}'")
     return count.strip() != "0"
-
-
-def check_room(sources: list[str]) -> None:
-    """Docker's programs still need that disk."""
-    if not sources:
-        return
-    needed = int(run("sh", "-c", 'du -scb "$@" 2>/dev/null | tail -n 1 | cut -f 1', "sh", *sources)) + 300_000_000
-    if (free := shutil.disk_usage("/srv/volumes").free) < needed:
-        raise Failed(f"The volumes need {needed // 10**6} MB in /srv/volumes, and {free // 10**6} MB are free")
 
 
 def main() -> None:
