@@ -1,8 +1,12 @@
 import { expect, it } from 'vitest';
+import { app, stackOf } from '../../../test/compose/stack-of.ts';
+import { disk } from '../../actions/read-stacks.ts';
 import { valuesOf } from '../../facts/fact.ts';
+import { firstLines } from '../../subjects/compose/first-lines.ts';
 import { copyPlan } from './copy/copy-plan.ts';
 import { sortStacks } from './moved-stacks.ts';
 import { type RunningServer, serverLooks } from './server.ts';
+import { twinFile } from './twin-file.ts';
 
 const site = (name: string, ...ports: readonly number[]): string =>
   `site\tnginx\t/etc/nginx/sites-enabled/${name}\tserver {%0Aserver_name ${name};%0A${ports.map((port) => `proxy_pass http://localhost:${port};%0A`).join('')}}\n`;
@@ -41,4 +45,26 @@ it.each([
 ])('names containers that %s, and makes no stack of them', (why, web, containers) => {
   const { moved, findings } = sortStacks(serverWith(web, containers));
   expect([moved, findings.map(({ message }) => message)]).toEqual([[], [expect.stringMatching(`${why}.*: app-1.`)]]);
+});
+
+it('names the risk of each stack with files that has no arbiter for its volume, and does not accept it', () => {
+  const server = serverWith(site('a.test', 8080), project());
+  const acceptLines = (services: string, arbiter?: string) => {
+    const lines = firstLines(`${stackOf(services).folder}/compose.yaml`, './compose.yaml', disk);
+    if ('code' in lines) throw new Error(lines.message);
+    const stacks = sortStacks(server).moved.map((each) => ({ ...each, lines, archive: new Uint8Array() }));
+    return twinFile(server, [], { nodes: [], address: '192.0.2.10/24', arbiter, stacks }).text.match(
+      /^.*accept: .*?]/gm,
+    );
+  };
+  const withFiles = app('volumes: [media:/m]');
+  expect(acceptLines(withFiles)).toEqual(['# accept: [split-brain, asynchronous-files:my-app]']);
+  expect(acceptLines(app())).toEqual(['# accept: [split-brain]']);
+  expect(acceptLines(withFiles, '192.0.2.3')).toBeNull();
+});
+
+it('lets a stack with a server of its own replace its project', () => {
+  const services = `${app()}  db: { image: "mongo:8", volumes: [data:/data/db] }\n`;
+  const { found, definition } = stackOf(services, 'volumes: { data: sync }, published: 8080, replaces: chat');
+  expect([found, definition]).toEqual([[], expect.objectContaining({ volumeNumber: expect.any(Number) })]);
 });

@@ -84,7 +84,7 @@ export const twinFile = (server: RunningServer, findings: readonly Diagnostic[],
           `arbiter: ${withLogin(arbiter, { user: second?.ssh?.user })}`,
           'the third vote: decides which machine continues when the two lose their connection',
         ),
-    ...(arbiter === undefined ? [splitBrainComment] : []),
+    ...(arbiter === undefined ? [acceptComment(stacks)] : []),
     line(0, 'fencing: none', 'no machine can switch off another one that hangs: docs/safety.md'),
     notifyLine(wishes.notify),
     ...backupsLines(server, arbiter),
@@ -111,6 +111,13 @@ export const twinFile = (server: RunningServer, findings: readonly Diagnostic[],
   ].join('\n');
   const folders = stacks.map(({ name, archive }) => ({ name, content: archive }));
   return { text, beside: [...[...confs].map(([{ conf }, name]) => ({ name, content: conf })), ...folders] };
+};
+
+/** Without an arbiter, a stack has no mirrored volume. */
+const acceptComment = (stacks: readonly FetchedStack[]): string => {
+  const words = stacks.filter(({ lines }) => lines.isCopied).map(({ name }) => `, asynchronous-files:${name}`);
+  if (words.length === 0) return splitBrainComment;
+  return `${splitBrainComment.replace(']', `${words.join('')}]`)}. A failover also lacks the newest files of a stack`;
 };
 
 /** Marks the file, so that a later run continues with it. */
