@@ -1,6 +1,5 @@
 /** Decides which folders are on a mirrored volume. */
 import type { ClusterConfig, MirroredFolder, ServiceConfig } from './cluster-config.ts';
-import { serviceWithDoor } from './door.ts';
 import { volumesFolder } from './stack-names.ts';
 
 export const mirroredFoldersOf = ({
@@ -26,8 +25,6 @@ export const whyNoMirror = (config: ClusterConfig): { readonly why: string; read
       why: 'and an arbiter on which relais records the copy that counts',
       remedy: 'Name a third machine that relais can log in to, at the top level: arbiter: ADDRESS',
     };
-  if (serviceWithDoor(config) !== undefined)
-    return { why: 'which is for nodes in one network', remedy: 'Run this program on two nodes in one place.' };
   return undefined;
 };
 

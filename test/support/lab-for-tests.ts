@@ -23,6 +23,8 @@ interface TestLabPlan {
   readonly watchdogs?: true;
   /** Each host has DRBD, as for a file with mirrored volumes. */
   readonly volumes?: true;
+  /** Each network of the hosts is a place, 20 ms from the others. */
+  readonly isApart?: true;
 }
 
 /** With RELAIS_KEEP_LAB=WORD, a lab is called WORD-NAME, stays after the tests, and is used again as it is. */
@@ -36,6 +38,7 @@ export const labForTests = ({
   hosts = 'bare',
   watchdogs,
   volumes,
+  isApart,
 }: TestLabPlan): { readonly lab: () => Lab } => {
   let raised: Lab | undefined;
   // Only for the first failure: the later ones usually follow from it.
@@ -49,6 +52,7 @@ export const labForTests = ({
       packages: packagesOf(hosts),
       watchdogs,
       volumes,
+      sites: isApart && {},
     });
   });
   afterEach(async ({ task: { name: title, result } }) => {

@@ -1,4 +1,7 @@
-/** Clients reach the further ports of a stack at either node, and the stack sees their own address. */
+/**
+ * Clients reach the further ports of a stack at either node, and the stack sees their own address. Its volume is mirrored between the places,
+ * which are 20 ms apart. One node is behind NAT.
+ */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,35 +9,52 @@ import path from 'node:path';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { realHostsImpossible } from '../../../src/extras/lab/choose-engine.ts';
 import { hostOfLab } from '../../../src/extras/lab/log-in.ts';
+import { powerOff, powerOn } from '../../../src/extras/lab/power.ts';
 import { writeFiles } from '../../stories/scene.ts';
-import { labForTests } from '../../support/lab-for-tests.ts';
-import { adminOf } from '../admin.ts';
-import { answersDuring, appService, askTcp, codeFiles, openUdp, reloadFirewall } from './isolated-sites.ts';
+import { labForTests, networksForTests } from '../../support/lab-for-tests.ts';
+import { adminOf, patiently } from '../admin.ts';
+import {
+  answersDuring,
+  appService,
+  askTcp,
+  codeFiles,
+  listLost,
+  openUdp,
+  reloadFirewall,
+  startWriter,
+} from './isolated-sites.ts';
 import { prepareNode } from './overlap-site.ts';
 
 const impossible = await realHostsImpossible();
 const nodes = ['web1', 'web2'];
+const [one, two, third, hidden] = impossible === undefined ? await networksForTests(4) : [];
 
-describe.skipIf(impossible !== undefined)('further ports in two places', () => {
+describe.skipIf(impossible !== undefined)('a stack in two places', () => {
   const { lab } = labForTests({
     name: 'stack-ports',
-    nodes: [...nodes, 'arbiter'],
-    hosts: 'both-databases-and-stacks',
+    nodes: [
+      { name: 'web1', addresses: [`${one}.11`] },
+      { name: 'web2', addresses: [`${hidden}.12`], outside: `${two}.12` },
+      { name: 'arbiter', addresses: [`${third}.13`] },
+    ],
+    hosts: 'mirrored-volume',
+    volumes: true,
+    isApart: true,
   });
   const folder = mkdtempSync(path.join(tmpdir(), 'relais-ports-'));
   afterAll(() => rmSync(folder, { recursive: true }));
-  const { on, relais, serving } = adminOf(lab, () => folder);
+  const { on, relais, serving, status } = adminOf(lab, () => folder);
   const addressOf = (host: string): string => hostOfLab(lab(), host).address;
   const askUdp = openUdp();
-  const answerOf = (version: number): string => `${version} ${addressOf('web1').replace(/\d+$/, '1')}`;
+  const answerOf = (version: number) => expect.stringMatching(`^${version} (${one}|${two}|${hidden})\\.1$`);
   const spare = async () => ((await serving()) === 'web1' ? 'web2' : 'web1');
 
   const apply = (version: number) => {
     writeFiles(folder, {
       ...codeFiles,
-      'git.yaml': appService(version, 1000),
+      'git.yaml': `${appService(version, 1000, 'files:/files')}volumes: { files: }\n`,
       'relais.yaml': `cluster: stack-ports
-nodes: { web1: ${addressOf('web1')}, web2: ${addressOf('web2')} }
+nodes: { web1: ${addressOf('web1')}, web2: { address: ${addressOf('web2')}, private: ${hidden}.12 } }
 arbiter: ${addressOf('arbiter')}
 fencing: none
 failover: patient
@@ -43,7 +63,7 @@ services:
     address: nodes
     nginx:
       sites:
-        git.test: { compose: { file: ./git.yaml, volumes: { /usr: no }, overlap: yes, ports: [222, 5001/udp] } }
+        git.test: { compose: { file: ./git.yaml, volumes: { /usr: no, files: sync }, overlap: yes, ports: [222, 5001/udp] } }
 `,
     });
     return relais('apply', '--yes', '--output', 'plain');
@@ -57,7 +77,19 @@ services:
       );
   };
 
-  it('answer at both nodes, also to their own programs', async () => {
+  const storeMore = async (...writers: readonly { readonly stored: readonly string[] }[]): Promise<void> => {
+    const wanted = writers.map(({ stored }) => stored.length + 20);
+    for (const [at, { stored }] of writers.entries())
+      await vi.waitFor(() => expect(stored.length).toBeGreaterThan(wanted[at] ?? 0), 150_000);
+  };
+
+  const awaitGreen = () =>
+    vi.waitFor(async () => {
+      const { verdict, findings } = await status();
+      expect(verdict, JSON.stringify(findings)).toBe('green');
+    }, patiently(200_000));
+
+  it('answers on its ports at both nodes, also to their own programs', async () => {
     await Promise.all(nodes.map((each) => on(each, prepareNode)));
     await apply(1);
     await expectPorts(1);
@@ -68,7 +100,7 @@ services:
         expect(await on(from, `timeout 9 bash -c 'cat </dev/tcp/${addressOf(to)}/222'`)).toMatch(/^1 /);
   });
 
-  it('follow a deploy with overlap, and its rollback', async () => {
+  it('keeps its ports in a deploy with overlap, and its rollback', async () => {
     const ip = addressOf(await spare());
     expect(
       await answersDuring(
@@ -87,8 +119,12 @@ services:
     await apply(1);
   });
 
-  it('follow a move without a refused connection', async () => {
-    const moving = relais('move', 'web', await spare(), '--yes');
+  it('moves without a refused connection or a lost write', async () => {
+    const next = await spare();
+    using first = startWriter(addressOf('web1'), 'move-1');
+    using second = startWriter(addressOf('web2'), 'move-2');
+    await storeMore(first, second);
+    const moving = relais('move', 'web', next, '--yes');
     const answers = nodes.map((each) =>
       answersDuring(
         () => askTcp(addressOf(each)),
@@ -96,19 +132,40 @@ services:
       ),
     );
     expect(await Promise.all(answers)).toEqual([[answerOf(1)], [answerOf(1)]]);
+    await storeMore(first, second);
+    expect([...first.failed, ...second.failed]).toEqual([]);
+    expect(await on(next, listLost, ...first.stored, ...second.stored)).toBe('');
     await expectPorts(1);
   });
 
-  it('return after a reload of the firewalls', async () => {
+  it('gets its ports back after a reload of the firewalls', async () => {
     await Promise.all(nodes.map((each) => on(each, reloadFirewall)));
     await expectPorts(1);
   });
 
-  it('stay at the kept node when relais leaves', async () => {
+  it('loses no acknowledged write with the power of the active node', async () => {
+    await awaitGreen();
+    const [lost, left] = [await serving(), await spare()];
+    {
+      using direct = startWriter(addressOf(lost), 'cut-direct');
+      using passedOn = startWriter(addressOf(left), 'cut-passed-on');
+      await storeMore(direct, passedOn);
+      await powerOff(lab(), lost);
+      using later = startWriter(addressOf(left), 'cut-later');
+      await storeMore(later);
+      expect(await on(left, listLost, 'never-stored', ...direct.stored, ...passedOn.stored)).toBe('never-stored');
+    }
+    await powerOn(lab(), lost);
+    await awaitGreen();
+    await expectPorts(1);
+  });
+
+  it('keeps its ports and its files at the kept node when relais leaves', async () => {
     const kept = await serving();
     await relais('leave', '--keep', kept, '--yes');
     await expectPorts(1, [kept]);
     await on(kept, 'systemctl restart compose-git');
+    expect(await on(kept, listLost, 'move-1-0', 'cut-direct-0')).toBe('');
     await expectPorts(1, [kept]);
   });
 });
