@@ -17,9 +17,10 @@ export const limitsOf = (
   config: Pick<ClusterConfig, 'failover' | 'services'>,
   {
     sync = [],
+    mirrored = [],
     databases = [],
     address,
-  }: Pick<ServiceConfig, 'sync' | 'databases'> & Partial<Pick<ServiceConfig, 'address'>>,
+  }: Pick<ServiceConfig, 'sync' | 'mirrored' | 'databases'> & Partial<Pick<ServiceConfig, 'address'>>,
 ): FailoverConfig => {
   const used = enginesOf(config).filter(({ name }) => databases.some(({ engine }) => engine === name));
   const handOverMs = Math.max(0, ...used.map((engine) => engine.handOverMs ?? engine.regroupMs ?? 0));
@@ -27,7 +28,9 @@ export const limitsOf = (
   return {
     ...failover,
     budgetPlannedMs:
-      failover.budgetPlannedMs + (sync.length === 0 && address?.door === undefined ? 0 : filesMs) + handOverMs,
+      failover.budgetPlannedMs +
+      (sync.length + mirrored.length === 0 && address?.door === undefined ? 0 : filesMs) +
+      handOverMs,
   };
 };
 
