@@ -348,7 +348,7 @@ describe('an apply under guard', () => {
     expect(diagnostics.map(({ code }) => code)).toEqual(['apply/step-failed', 'apply/files-back']);
     expect(world.actions).toEqual([
       'begin',
-      'undo packages,stage,note,shared,certificates,trust-keys,use-keys,drop-keys,standby-on,stop,prepare,files,migrate',
+      'undo packages,move-data,stage,note,shared,certificates,trust-keys,use-keys,drop-keys,standby-on,stop,prepare,files,migrate',
       'end',
     ]);
   });

@@ -10,7 +10,7 @@ Each watcher then ends Syncthing's copies, also if the apply is cut off or undon
 import os
 import time
 
-from relais.system.files import remove, touch
+from relais.system.files import remove, sync_path, touch
 from relais.system.output import log
 from relais.system.paths import syncthing_socket
 from relais.system.process import Failed, succeeds
@@ -87,6 +87,7 @@ def end_replication(volume: Volume) -> None:
     # Should the stack ever return to Syncthing, these snapshots of SQLite must not replace its databases.
     elif os.path.exists(f"{state}/cert.pem") and not os.path.exists(syncthing_socket(user)):
         os.rename(state, f"{state}.before-volume-{time.strftime('%Y%m%d-%H%M%S')}")
+        sync_path(os.path.dirname(state))
 
 
 VERBS = {"fill": fill_while_serving, "switch": switch, "filled": confirm}
