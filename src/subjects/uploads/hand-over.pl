@@ -41,11 +41,11 @@ sub services {
     open my $in, '<', $list or return;
     while (<$in>) {
         my ($name, $ip, $folder) = /^(\S+) (\S+) (.+)$/ or next;
-        my $uid = (stat $folder)[4] || next;    # root's: an apply has just put a mirrored volume in its place
-        # The user of containers may have the number of another account.
+        my $uid = (stat $folder)[4] // next;
+        # The user of containers may have the number of another account. Root has their folder once it is mirrored.
         my $own = $folder =~ m{^/srv/volumes/([^/]{1,24})} ? 'compose-' . lc $1 : '';
         my $user = (getpwnam($own) // -1) == $uid ? $own : getpwuid($uid) // next;
-        next if !$is_wanted->($name, $ip, $folder);
+        next if $own && !$uid || !$is_wanted->($name, $ip, $folder);
         $services{$name} ||= { name => $name, ip => $ip, folders => {} };
         push @{ $services{$name}{folders}{$user} }, $folder;
     }
