@@ -110,7 +110,9 @@ export const recovered: StoryEvent = {
     await scene.powerOn(active);
     const remedy = await scene.admin.remedyFor('from before relais recover');
     const [kept = ''] = /\S+\.kept-\S+\.img/.exec(remedy) ?? [];
-    expect(await scene.admin.on(active, 'debugfs -R "ls -p uploads" "$1" 2>/dev/null', kept)).toContain('.book.db');
+    // As the remedy says. Only a mount replays the journal, without which the image may not open.
+    const list = 'mount -o loop "$1" /mnt && ls -A /mnt/uploads && umount /mnt';
+    expect(await scene.admin.on(active, list, kept)).toContain('.book.db');
     await scene.admin.on(active, 'rm "$1"', kept);
   },
 };
