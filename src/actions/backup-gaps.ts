@@ -1,5 +1,7 @@
 /** Names the parts that a backup does not hold, and those that did not come back from one. */
+
 import type { ClusterConfig } from '../config/cluster-config.ts';
+import { writtenFoldersOf } from '../config/mirrored-folders.ts';
 import { type Diagnostic, fault, note } from '../diagnostic/diagnostic.ts';
 import { visible } from '../diagnostic/text-width.ts';
 import type { Kept, LostNumbers } from '../subjects/database/backups/backup-commands.ts';
@@ -10,9 +12,7 @@ export const listLeftOut = ({
   services,
   backups,
 }: Pick<ClusterConfig, 'services' | 'backups'>): readonly Diagnostic[] => {
-  const folders = [
-    ...new Set(services.flatMap(({ sync = [], mirrored = [] }) => [...sync, ...mirrored.map(({ folder }) => folder)])),
-  ].toSorted();
+  const folders = [...new Set(services.flatMap(writtenFoldersOf))].toSorted();
   const left = [...folders, ...(services.some(({ tls }) => tls?.issuer === 'own') ? [authorityFolder] : [])];
   if (left.length === 0 || backups !== undefined) return [];
   return [

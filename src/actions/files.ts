@@ -68,7 +68,7 @@ export const restoreFiles = async (
     [...open.hosts.values()].map(async (host) => {
       const answer = await host.run(listDeleted(volume ?? folder, time.seconds, version), { signal: context.signal });
       if (answer.exitCode !== 0) diagnostics.push(notListed(host.name, folder, answer.stderr));
-      const files = readDeleted(answer.stdout).filter(({ path }) => isNamed(path));
+      const files = readDeleted(answer.stdout, volume?.inside).filter(({ path }) => isNamed(path));
       return { node: host.name, files, isMounted: /^mounted$/m.test(answer.stdout) };
     }),
   );
@@ -99,11 +99,20 @@ export const restoreFiles = async (
 
 interface Source {
   readonly folder: string;
-  readonly volume?: ReturnType<typeof mirroredFoldersOf>[number];
+  readonly volume?: ReturnType<typeof mirroredFoldersOf>[number] & { readonly inside?: string };
 }
 
 const sourcesOf = (config: ClusterConfig): readonly Source[] => [
-  ...mirroredFoldersOf(config).map((volume) => ({ folder: volume.folder, volume })),
+  ...mirroredFoldersOf(config).flatMap(
+    (volume) =>
+      volume.bound?.map(({ path }) => ({
+        folder: path,
+        volume: { ...volume, inside: `${encodePath(path.slice(1))}/` },
+      })) ?? {
+        folder: volume.folder,
+        volume,
+      },
+  ),
   ...copiedFolders(config).map(({ path: folder }) => ({ folder })),
 ];
 

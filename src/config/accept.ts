@@ -9,7 +9,7 @@ const meanings = {
   'asynchronous-commit':
     'a user or database of PostgreSQL has synchronous_commit off, so its last commits are lost with a node',
   'asynchronous-files:':
-    'the stack of that name has no mirrored volume, so its files are copied later, and a failover lacks the newest ones',
+    'the service or the stack of that name has no mirrored volume, so its files are copied later, and a failover lacks the newest ones',
   'data-not-kept:': 'the container of that name is under keep:, so each move or failover gives it other data, or none',
   'databases-apart:': 'the unit or the server of that name is a database, which has its own data on each node',
   'htaccess-writable:': 'the site of that name can write an .htaccess, by which Apache reads the files of other sites',

@@ -144,13 +144,13 @@ export interface ServiceConfig {
   readonly server?: ServerConfig;
   /** HTTPS for its sites. */
   readonly tls?: TlsConfig;
-  /** Absolute paths of folders on the nodes. They are copied from the node with the address to the others. */
+  /** Absolute paths of folders on the nodes. Syncthing copies them from the node with the address to the others. */
   readonly sync?: readonly string[];
   /** Options of these folders. */
   readonly syncOptions?: readonly SyncOptions[];
   /** The folders that the file itself names under `sync:`. */
   readonly syncEntries?: readonly { readonly folder: string; readonly place: Place }[];
-  /** Folders that are mounted only on the node with the address, and mirrored block by block. They are not in `sync`. */
+  /** Volumes that are mounted only on the node with the address, and mirrored block by block. Their folders are not in `sync`. */
   readonly mirrored?: readonly MirroredFolder[] | undefined;
   /** Folders of `sync` whose volume is set up, so that the next apply can move their files onto it. */
   readonly prepared?: readonly MirroredFolder[];
@@ -168,9 +168,11 @@ export interface ServiceConfig {
 }
 
 export interface MirroredFolder {
-  /** That of its stack. */
+  /** That of its stack, or of its service. */
   readonly name: string;
   readonly folder: string;
+  /** For the volume of a service: its folders, each of which is mounted at its own path. */
+  readonly bound?: readonly BoundFolder[];
   /** Patterns that the backups leave out. */
   readonly except?: readonly string[] | undefined;
   /** How long its deleted files are kept. The default is 30. */
@@ -178,6 +180,14 @@ export interface MirroredFolder {
   /** The data of database servers, as paths from its top: `/mongodb`. */
   readonly serverFolders?: readonly string[] | undefined;
   readonly place: Place;
+}
+
+export interface BoundFolder {
+  readonly path: string;
+  readonly except: readonly string[];
+  readonly keepDays?: number | undefined;
+  /** In the first round of its move. Syncthing still copies it, so it is in `sync`, too. */
+  readonly isCopied?: true;
 }
 
 /** `backups:` at the top of the file. */

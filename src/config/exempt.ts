@@ -1,7 +1,9 @@
 /** The paths and packages by which the nodes are not compared. */
+
 import path from 'node:path';
 import { addressesOf, type ClusterConfig } from './cluster-config.ts';
 import { pairIn, primitivesIn, templatesIn } from './configuration-rules/configuration-rule.ts';
+import { writtenFoldersOf } from './mirrored-folders.ts';
 
 export interface Exempt {
   /** As in relais.yaml: paths and names of packages, both with `*`, and the word `firewall`. */
@@ -29,9 +31,9 @@ export const exemptOf = ({ mayDiffer = [], services, pacemaker }: ClusterConfig)
   skipped: [
     ...['/srv/programs', '/srv/volumes'],
     ...mountPointsOf(pacemaker),
-    ...services.flatMap(({ sync = [], databases = [] }) => [
-      ...sync,
-      ...databases.flatMap(({ backups }) => backups?.folder ?? []),
+    ...services.flatMap((service) => [
+      ...writtenFoldersOf(service).filter((folder) => !folder.startsWith('/srv/volumes/')),
+      ...(service.databases ?? []).flatMap(({ backups }) => backups?.folder ?? []),
     ]),
   ],
 });

@@ -25,6 +25,7 @@ import type {
 import { readFailover } from './failover.ts';
 import { watchdogTimings } from './lost-node-timings.ts';
 import { makeServer, makeService, siteStacksOf } from './make-service.ts';
+import { withBoundFolders } from './mirrored-folders.ts';
 import { isYes } from './schema/fields.ts';
 import type { FileContent } from './schema/file-schema.ts';
 import type { PasswordSource } from './schema/password-source.ts';
@@ -58,7 +59,7 @@ export const makeConfig = (
     place,
     secretOf,
   });
-  return {
+  return withBoundFolders({
     file,
     cluster: content.cluster,
     nodes,
@@ -93,7 +94,7 @@ export const makeConfig = (
     adopt: content.adopt,
     pacemaker,
     place: yaml.keyPlace(['cluster']),
-  };
+  });
 };
 
 const makeFencing = (content: FileContent, pacemaker: PacemakerPart, yaml: YamlText, file: string): FencingConfig => {

@@ -14,7 +14,9 @@ export const volumesOf = ({ services }: Pick<ClusterConfig, 'services'>): Return
   );
 
 /** @returns undefined if the cluster can have one. `why` completes "Its data need a mirrored volume, …" */
-export const whyNoMirror = (config: ClusterConfig): { readonly why: string; readonly remedy: string } | undefined => {
+export const whyNoMirror = (
+  config: Pick<ClusterConfig, 'nodes' | 'arbiter'>,
+): { readonly why: string; readonly remedy: string } | undefined => {
   if (config.nodes.length !== 2)
     return {
       why: `which is for two nodes, not ${config.nodes.length}`,
@@ -27,6 +29,61 @@ export const whyNoMirror = (config: ClusterConfig): { readonly why: string; read
     };
   return undefined;
 };
+
+type WithFolders = Pick<ServiceConfig, 'sync' | 'mirrored'>;
+
+/** The folders of `sync:`, of writable sites and of `program:` that are on the volume of their service. */
+export const boundFoldersOf = ({ mirrored = [] }: WithFolders): readonly string[] =>
+  mirrored.flatMap(({ bound = [] }) => bound.filter(({ isCopied }) => !isCopied).map(({ path }) => path));
+
+/** Each folder into which its programs write, however the other node gets it. */
+export const writtenFoldersOf = (service: WithFolders): readonly string[] => [
+  ...(service.sync ?? []),
+  ...boundFoldersOf(service),
+  ...(service.mirrored ?? []).flatMap(({ folder, bound }) => (bound ? [] : folder)),
+];
+
+/** Those that Syncthing copies, without the volumes of stacks. */
+export const ownCopiedFolders = ({ sync = [] }: WithFolders, stacks: readonly string[]): readonly string[] =>
+  sync.filter((folder) => !stacks.map(volumesFolder).includes(folder));
+
+export const stackNamesOf = ({ services, backends }: Pick<ClusterConfig, 'services' | 'backends'>): readonly string[] =>
+  [...services, ...backends].flatMap(({ name, server }) => (server?.compose ? name : []));
+
+/** Gives each service a volume for its folders. The packets of a stack with its own address have their own queue, which knows only its volume. */
+export const withBoundFolders = (config: ClusterConfig): ClusterConfig => {
+  if (whyNoMirror(config) !== undefined) return config;
+  const stacks = stackNamesOf(config);
+  const withOwn = (service: ServiceConfig): ServiceConfig => {
+    const { name, sync = [], syncOptions = [], syncEntries } = service;
+    const paths = ownCopiedFolders(service, stacks);
+    if (paths.length === 0 || stacks.includes(name) || config.accept?.includes(`asynchronous-files:${name}`))
+      return service;
+    const bound = paths.map((path) => {
+      const { except = [], keepDays } = syncOptions.find(({ folder }) => folder === path) ?? {};
+      return { path, except, keepDays };
+    });
+    const volume = { name, folder: volumesFolder(name), bound, place: syncEntries?.[0]?.place ?? service.place };
+    return { ...service, mirrored: [volume], sync: sync.filter((folder) => !paths.includes(folder)) };
+  };
+  return { ...config, services: config.services.map(withOwn) };
+};
+
+/** Syncthing goes on with these folders, and their volumes do not get them yet. */
+export const withCopiedFolders = (config: ClusterConfig, paths: readonly string[]): ClusterConfig => ({
+  ...config,
+  services: config.services.map((service) => {
+    const own = boundFoldersOf(service).filter((path) => paths.includes(path));
+    if (own.length === 0) return service;
+    const mirrored = service.mirrored?.map(({ bound, ...volume }) => ({
+      ...volume,
+      ...(bound && {
+        bound: bound.map((each) => (own.includes(each.path) ? { ...each, isCopied: true as const } : each)),
+      }),
+    }));
+    return { ...service, mirrored, sync: [...(service.sync ?? []), ...own] };
+  }),
+});
 
 /** Takes the volumes of these stacks out of `sync`. @param config with its stacks */
 export const withMirroredFolders = (config: ClusterConfig): ClusterConfig => {
@@ -44,7 +101,8 @@ export const withMirroredFolders = (config: ClusterConfig): ClusterConfig => {
         return { ...each, except, keepDays };
       });
     if (mirrored.length === 0) return service;
-    return { ...service, mirrored, sync: sync.filter((folder) => mirrored.every((each) => each.folder !== folder)) };
+    const copied = sync.filter((folder) => mirrored.every((each) => each.folder !== folder));
+    return { ...service, mirrored: [...(service.mirrored ?? []), ...mirrored], sync: copied };
   };
   return { ...config, services: config.services.map(withOwn) };
 };

@@ -27,6 +27,8 @@ export const sentFolderSchema = z.object({
   path: z.string(),
   /** `Folder` in src/subjects/lifecycle.ts explains them. */
   kind: z.enum(['copied', 'also', 'if there', 'mirrored']),
+  /** For a mirrored folder of a service: the volume that has it, under its full path. */
+  volume: z.string().optional(),
   except: texts.optional(),
   /** A program that runs before each look at the files. */
   filledBy: z.string().optional(),

@@ -23,7 +23,7 @@ export const chosenLogSchema = z.looseObject({ ...moment, to: z.int().nullable()
 
 export const passedSchema = z.object({ kind: z.string(), time: z.string(), why: z.string() });
 
-export const folderSchema = z.object({ path: z.string(), kind: z.string() });
+export const folderSchema = z.object({ path: z.string(), kind: z.string(), volume: z.string().optional() });
 
 export const sentVolumeSchema = z.object({ at: z.int(), bytes: z.number(), isStale: z.boolean() });
 

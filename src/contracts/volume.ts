@@ -1,6 +1,14 @@
 /** Settings and state of /usr/local/lib/relais/volume. */
 import * as z from 'zod';
 
+export const boundFolderSchema = z.object({
+  path: z.string(),
+  /** As under `except:`. The plain folder does not get these. */
+  except: z.array(z.string()).readonly(),
+  /** Syncthing still copies it. Only `volume adopt` moves it onto the volume. */
+  isCopied: z.literal(true).optional(),
+});
+
 /** /etc/relais/volumes/NAME.json */
 export const settingsSchema = z.object({
   node: z.string(),
@@ -8,6 +16,10 @@ export const settingsSchema = z.object({
   /** Where it is mounted, on the node that has `address`. */
   folder: z.string(),
   address: z.string(),
+  /** These three are for the volume of a service. */
+  folders: z.array(boundFolderSchema).readonly().optional(),
+  moreAddresses: z.array(z.string()).optional(),
+  hasWebServer: z.boolean().optional(),
   /** DRBD's port in the tunnel, its minor number, and the number of the queue in which answers wait. */
   number: z.int(),
   /** `end` is 1 or 2. `ends` are the addresses in the tunnel, this node's first. */

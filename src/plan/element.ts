@@ -15,7 +15,7 @@ import type { ProgramElement } from '../subjects/packaged/program-element.ts';
 import type { SiteUsersElement } from '../subjects/site-users/users-element.ts';
 import type { SizesElement } from '../subjects/sizes/sizes-element.ts';
 import type { CopiedFoldersElement } from '../subjects/uploads/copied-folders-element.ts';
-import type { VolumeElement } from '../subjects/volume/volume-element.ts';
+import type { BoundFoldersElement, VolumeElement } from '../subjects/volume/volume-element.ts';
 
 interface OnNode {
   readonly node: string;
@@ -265,7 +265,8 @@ export type Element =
   | SiteUsersElement
   | SizesElement
   | StackElement
-  | VolumeElement;
+  | VolumeElement
+  | BoundFoldersElement;
 
 /** Everything that a service needs: Pacemaker objects, and packages and other elements on the nodes. */
 export interface Expansion {

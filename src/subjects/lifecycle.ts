@@ -59,9 +59,10 @@ export interface Folder {
   readonly path: string;
   /**
    * `copied`: Syncthing's marker has to be in it. `also`: it has to be there. `if there`: it may be missing. `mirrored`: it is read from a snapshot of the
-   * volume that has its name.
+   * volume that has its name, or of `volume`.
    */
   readonly kind: 'copied' | 'also' | 'if there' | 'mirrored';
+  readonly volume?: string;
   readonly except?: readonly string[] | undefined;
   /** A program on the nodes that fills the folder. It runs before each look at the files, so it has to be quick when nothing has changed. */
   readonly filledBy?: string;

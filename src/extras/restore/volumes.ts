@@ -11,7 +11,12 @@ export const mirroredIn = ({ folders }: About['settings']): readonly string[] =>
 
 /** Bytes for the images, next to the folders. */
 export const roomForVolumes = ({ settings, volumes }: About): number =>
-  mirroredIn(settings).reduce((sum, path) => sum + firstBytes(volumes[path]?.bytes ?? 0), 0);
+  [
+    ...Map.groupBy(
+      settings.folders.filter(({ kind }) => kind === 'mirrored'),
+      ({ path, volume }) => volume ?? path,
+    ).values(),
+  ].reduce((sum, own) => sum + firstBytes(own.reduce((bytes, { path }) => bytes + (volumes[path]?.bytes ?? 0), 0)), 0);
 
 /** The rest of the site is worth more than a refusal. */
 export const volumesLeftOut = ({ settings, volumes }: About): readonly Diagnostic[] =>

@@ -133,6 +133,8 @@ const essentials = (element: Element): readonly unknown[] => {
       return [element.kind, element.service, element.images, element.owner];
     case 'volume':
       return [element.kind, element.name];
+    case 'bound-folders':
+      return [element.kind, element.folders];
   }
 };
 

@@ -27,7 +27,7 @@ export const stackParts = (config: ClusterConfig): readonly Part[] =>
     );
     const hasPostgresql = stack?.claims.some(({ engine }) => engine === 'postgresql') ?? true;
     // That folder may have the files of the service, or the socket of a server.
-    const unused = hasFolderOfNode ? [] : ['files', 'Valkey', ...(hasPostgresql ? [] : ['PostgreSQL'])];
+    const unused = hasFolderOfNode ? [] : ['files', 'volume', 'Valkey', ...(hasPostgresql ? [] : ['PostgreSQL'])];
     const isEarly = hasPostgresql && !hasFolderOfNode && stack?.awaitsServers === false;
     return [
       {

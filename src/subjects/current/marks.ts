@@ -1,5 +1,7 @@
 /** A node that may lack acknowledged data has a mark for them. Its web server then refuses the sites that need these data. See docs/decisions/arbiter.md. */
+
 import { runPaths } from '../../command/run-paths.ts';
+import { writtenFoldersOf } from '../../config/mirrored-folders.ts';
 import type { Served } from '../../config/served.ts';
 import type { SiteConfig } from '../../config/site-config.ts';
 import { servesUploads } from '../hand-over/gates.ts';
@@ -7,16 +9,25 @@ import { isVisitor } from '../visitors/servers.ts';
 
 export const marksFolder = runPaths.behind;
 
-/** `files` also stands for sessions, Valkey and the record of jobs. The watcher of each database writes the other two. */
-export type Mark = 'files' | 'mariadb' | 'postgresql';
+/** `files` also stands for sessions, Valkey and the record of jobs. The watcher of each database writes the next two, and a service's volume its own. */
+export type Mark = 'files' | 'mariadb' | 'postgresql' | `volume-${string}`;
 
 const runsProgram = ({ php, program, proxy, stack }: SiteConfig): boolean =>
   (php ?? program ?? proxy ?? stack) !== undefined;
 
 /** Only a site with its own account is known to use no other database than its own. */
-const marksOfPrograms = ({ databases = [] }: Served, { user, databaseEngine }: SiteConfig): readonly Mark[] => [
+const marksOfPrograms = (service: Served, site: SiteConfig): readonly Mark[] => {
+  const [{ databases = [] }, { user, databaseEngine }] = [service, site];
+  return [
+    ...marksOfFiles(service, site),
+    ...(user !== undefined && databaseEngine !== undefined ? [databaseEngine] : databases.map(({ engine }) => engine)),
+  ];
+};
+
+/** A stack has its own volume, and does not wait for that of its service. */
+const marksOfFiles = ({ mirrored = [] }: Served, { stack }: SiteConfig): readonly Mark[] => [
   'files',
-  ...(user !== undefined && databaseEngine !== undefined ? [databaseEngine] : databases.map(({ engine }) => engine)),
+  ...mirrored.flatMap(({ name, bound }) => (bound && stack === undefined ? (`volume-${name}` as const) : [])),
 ];
 
 /** The admin's own configuration, and whether it sends requests to a program. */
@@ -29,7 +40,9 @@ interface OwnConf {
 export const marksOf = (service: Served, site: SiteConfig, own?: OwnConf): readonly Mark[] => {
   if ((site.redirect ?? site.maintenance) !== undefined) return [];
   if (runsProgram(site) || own?.hasProgram === true) return marksOfPrograms(service, site);
-  return servesUploads(service, site) || service.sync?.some((folder) => own?.text.includes(folder)) ? ['files'] : [];
+  const hasFiles =
+    servesUploads(service, site) || writtenFoldersOf(service).some((folder) => own?.text.includes(folder));
+  return hasFiles ? marksOfFiles(service, site) : [];
 };
 
 const page =

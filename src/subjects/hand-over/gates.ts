@@ -2,6 +2,7 @@
 
 import { runPaths } from '../../command/run-paths.ts';
 import type { ServiceConfig } from '../../config/cluster-config.ts';
+import { writtenFoldersOf } from '../../config/mirrored-folders.ts';
 import type { Served } from '../../config/served.ts';
 import { hasParts } from '../../config/served.ts';
 import type { SiteConfig } from '../../config/site-config.ts';
@@ -19,8 +20,8 @@ const hasGates = (service: Served): boolean => {
   return isByArp && hasParts(service) && sites.length > 0 && sites.every(({ conf }) => conf === undefined);
 };
 
-export const servesUploads = ({ sync = [] }: Served, { serverName }: SiteConfig): boolean =>
-  sync.some((folder) => `${folder}/`.startsWith(`${siteFolder(serverName)}/`));
+export const servesUploads = (service: Served, { serverName }: SiteConfig): boolean =>
+  writtenFoldersOf(service).some((folder) => `${folder}/`.startsWith(`${siteFolder(serverName)}/`));
 
 /** Returns the requests of a site that wait. Apache runs PHP in any site, such as that of phpMyAdmin's package. */
 export const gatedIn = (service: Served, site: SiteConfig): 'all' | 'php' | 'none' => {

@@ -23,6 +23,8 @@ export interface Part {
   readonly unused?: readonly string[];
   /** For a program that starts while these data still move. It holds its connections to them as long as these files exist. */
   readonly precedes?: { readonly data: string; readonly marks: readonly string[] };
+  /** The name of other data of its service that are taken first, and released last. */
+  readonly after?: string;
   /** A shell command that prints something as long as requests use it. */
   readonly uses?: string;
 }
@@ -31,7 +33,7 @@ export interface Part {
 export const planParts = (service: ServiceConfig, all: readonly Part[]): readonly PlannedPart[] => {
   const parts = all.filter((part) => part.service === service.name);
   const planned = parts.map((part): PlannedPart => {
-    const needs = parts.filter((other) => isNeeded(other, part)).map(({ name }) => name);
+    const needs = parts.filter((other) => other.name === part.after || isNeeded(other, part)).map(({ name }) => name);
     const { name, role, commands, precedes } = part;
     const ofPrograms = parts.flatMap((other) => (other.precedes?.data === name ? other.precedes.marks : []));
     const marks = [...new Set([...(part.marks ?? []), ...ofPrograms])];

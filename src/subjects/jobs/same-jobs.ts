@@ -1,8 +1,10 @@
 /** Finds cron jobs and timers that are on several nodes. With one set of data, each of them does its work twice. */
+
 import { posix } from 'node:path';
 import type { Check } from '../../checks/check.ts';
 import type { ClusterConfig, ServiceConfig } from '../../config/cluster-config.ts';
 import { calendarOfAt } from '../../config/job-times.ts';
+import { writtenFoldersOf } from '../../config/mirrored-folders.ts';
 import { type Diagnostic, note, warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import {
@@ -59,8 +61,9 @@ const sameJob = (
   const known = services.flatMap(({ jobs = [] }) => jobs).find((each) => isMadeOf(each, job));
   // The apply turns off a line that its job replaces.
   if (known === undefined ? isGuarded : isReplacedBy(known, job)) return undefined;
-  const folders = ['/srv/relais', ...services.flatMap(({ sync = [] }) => sync)];
-  const service = services.find(({ sync = [] }) => sync.some((folder) => text.includes(folder))) ?? services[0];
+  const folders = ['/srv/relais', ...services.flatMap(writtenFoldersOf)];
+  const service =
+    services.find((each) => writtenFoldersOf(each).some((folder) => text.includes(folder))) ?? services[0];
   const isTimer = file.endsWith('.timer');
   // Some jobs have to run on every node, such as backups.
   const isForOne = known !== undefined || guard.test(text) || folders.some((folder) => text.includes(folder));

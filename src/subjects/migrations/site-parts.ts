@@ -3,6 +3,7 @@
 import { usedBackends } from '../../config/backends.ts';
 import type { BackendConfig, ClusterConfig, ServiceConfig } from '../../config/cluster-config.ts';
 import type { CommandLine } from '../../config/job-config.ts';
+import { writtenFoldersOf } from '../../config/mirrored-folders.ts';
 import { readyAttribute } from '../../config/servers.ts';
 import { databaseField, poolName } from '../../config/site-accounts.ts';
 import type { SiteConfig } from '../../config/site-config.ts';
@@ -56,14 +57,14 @@ const writesAnywhere = ({ user, stack, php, proxy, conf }: SiteConfig): boolean 
 
 const describe = (site: SiteConfig, service: ServiceConfig, config: ClusterConfig): OneSite => {
   const { serverName: name, stack, program, user, php } = site;
-  const { server, sync = [], syncOptions = [], mirrored = [], jobs = [], workers = [] } = service;
+  const { server, syncOptions = [], jobs = [], workers = [] } = service;
   const behind = server && usedBackends({ server: { ...server, sites: [site] } }, config.backends)[0]?.services[0];
   const backend = config.backends.find((each) => each.name === (stack ?? behind?.name));
   const unit = stack === undefined ? backend?.server.unit : undefined;
   const roots = [...new Set([...site.roots.values(), backend?.server.files?.folder ?? []].flat())];
   const code = roots.length === 0 ? undefined : siteFolder(backend?.name ?? name);
   const tops = [code, stack && volumesFolder(stack), program && programFolder(program), programNamed(program)?.root];
-  const folders = [...sync, ...mirrored.map(({ folder }) => folder)].filter((path) => {
+  const folders = writtenFoldersOf(service).filter((path) => {
     if (/^\/srv\/(relais|programs|volumes)\//.test(path)) return tops.some((top) => isIn(path, top));
     const named = syncOptions.find(({ folder }) => folder === path)?.site;
     return named === undefined ? writesAnywhere(site) || site.ownFolders?.includes(path) : named === name;

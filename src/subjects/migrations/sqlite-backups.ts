@@ -1,7 +1,9 @@
 /** The backup of SQLite before a migration: see src/node/relais/migrations/sqlite_backups.py */
+
 import { command, withTimeout } from '../../command/command.ts';
 import { quote } from '../../command/quote.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { writtenFoldersOf } from '../../config/mirrored-folders.ts';
 import { sqliteCopiesSchema } from '../../contracts/migration.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import type { Host } from '../../hosts/host.ts';
@@ -14,7 +16,7 @@ import { sitesOf } from './site-parts.ts';
 export const foldersOf = ({ id, service }: Migration, config: ClusterConfig): readonly string[] => {
   const sites = sitesOf(config).filter(({ parts }) => parts.migration === id);
   if (sites.length > 0) return [...new Set(sites.flatMap(({ parts }) => parts.folders))];
-  return [...(service?.sync ?? []), ...(service?.mirrored ?? []).map(({ folder }) => folder)];
+  return writtenFoldersOf(service ?? {});
 };
 
 /** Returns undefined without a database, or why it has failed. */

@@ -2,6 +2,7 @@
 
 import { type Check, linkOfNetwork } from '../../checks/check.ts';
 import { script, withTimeout } from '../../command/command.ts';
+import { writtenFoldersOf } from '../../config/mirrored-folders.ts';
 import { fault, note } from '../../diagnostic/diagnostic.ts';
 import { parseIp } from '../../net/ip.ts';
 import { sizeText } from '../database/backups/backups-status.ts';
@@ -48,10 +49,9 @@ export const storeHasRoom: Check = {
     if (free.exitCode === 0 && free.stdout.trim() === '') return [];
     const folders = [
       ...backups.also,
-      ...services.flatMap(({ sync = [], mirrored = [], databases = [] }) => [
-        ...sync,
-        ...mirrored.map(({ folder }) => folder),
-        ...databases.map(({ engine }) => `/var/lib/${engine === 'mariadb' ? 'mysql' : engine}`),
+      ...services.flatMap((service) => [
+        ...writtenFoldersOf(service),
+        ...(service.databases ?? []).map(({ engine }) => `/var/lib/${engine === 'mariadb' ? 'mysql' : engine}`),
       ]),
     ];
     const ask = { ...withTimeout(script(askUsed, ...folders), 600_000), name: 'data-size' };

@@ -111,7 +111,9 @@ const settingsOf = (
     servicesWithFiles: services.flatMap(({ name, sync = [] }) => (sync.length === 0 ? [] : [name])),
     folders: kinds.flatMap((wanted) =>
       data.flatMap((each) =>
-        each.kind === wanted ? [{ path: each.path, kind: wanted, except: each.except, filledBy: each.filledBy }] : [],
+        each.kind === wanted
+          ? [{ path: each.path, kind: wanted, volume: each.volume, except: each.except, filledBy: each.filledBy }]
+          : [],
       ),
     ),
     engine: enginesOf(config)[0]?.name,

@@ -1,13 +1,14 @@
 /** The subject `program:`: web programs that come as Debian packages, set up once for all nodes. */
 import { script } from '../../command/command.ts';
 import type { ServiceConfig } from '../../config/cluster-config.ts';
+import { boundFoldersOf } from '../../config/mirrored-folders.ts';
 import { schemeOf } from '../../config/servers.ts';
 import type { Element } from '../../plan/element.ts';
 import { assistants, emptyInventory } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
 import { cacheElements, cacheUnits } from './cache-at-boot.ts';
 import { programsNotInUse } from './checks.ts';
-import { passwordFile } from './packaged-program.ts';
+import { passwordFile, programFolder } from './packaged-program.ts';
 import { programChanges, programKind } from './program-kind.ts';
 import { type ProgramSite, programSitesOf } from './program-sites.ts';
 import { programRules } from './rules.ts';
@@ -55,6 +56,7 @@ const elementsOf = (service: ServiceConfig, { site, program }: ProgramSite, node
     purpose: 'password',
     make: script(makePassword, folder),
   };
+  const isMirrored = boundFoldersOf(service).includes(programFolder(name));
   const files = Object.entries(program.files(`${schemeOf(service, site)}://${site.serverName}`));
   return [
     ...(account === undefined ? [] : [password]),
@@ -65,6 +67,6 @@ const elementsOf = (service: ServiceConfig, { site, program }: ProgramSite, node
       }),
     ),
     ...cacheElements(program, site.user, about),
-    { kind: 'program', ...about, program: name, site: site.serverName },
+    { kind: 'program', ...about, program: name, site: site.serverName, ...(isMirrored && { volume: service.name }) },
   ];
 };

@@ -8,6 +8,8 @@ export interface ProgramElement {
   readonly program: string;
   /** The name of its site. */
   readonly site: string;
+  /** The mirrored volume that has its folder. */
+  readonly volume?: string;
   /**
    * Observed only. `set-up`: the node does not have its folder. `open`: its site is closed there. `quiet`: the
    * package's own units or its file for Apache are enabled.

@@ -4,6 +4,7 @@ import { programText } from '../../command/program-text.ts';
 import type { Change, ElementKind } from '../../plan/element-kind.ts';
 import type { Step } from '../../plan/step.ts';
 import type { Compared } from '../compared.ts';
+import { volumeProgram } from '../volume/names.ts';
 import { openMark, type PackagedProgram, passwordFile, programFolder, setUpMark } from './packaged-program.ts';
 import type { ProgramElement } from './program-element.ts';
 import { programNamed } from './program-list.ts';
@@ -43,13 +44,17 @@ export const programChanges = ({ desired, actual }: Pick<Compared, 'desired' | '
     if (program === undefined || first === undefined) return [];
     // A node on which the site was open has had the data. If they are gone, a new program would hide that.
     const isNew = nodes.every(({ lacks = [] }) => lacks.includes('set-up') && lacks.includes('open'));
-    return [...(isNew ? [setUpChange(program, first)] : []), ...nodes.flatMap((node) => nodeChange(program, node))];
+    return [
+      ...(isNew ? [setUpChange(program, first, nodes)] : []),
+      ...nodes.flatMap((node) => nodeChange(program, node)),
+    ];
   });
 };
 
 const setUpProgram = programText(import.meta.url, './set-up.sh');
 
-const setUpChange = (program: PackagedProgram, { node, site, origin }: ProgramElement): Change => {
+const setUpChange = (program: PackagedProgram, first: ProgramElement, all: readonly ProgramElement[]): Change => {
+  const { site, origin, volume } = first;
   const { name, title, database = '', account, grants = '', setUp } = program;
   const parts = [
     ...(database === '' ? [] : [`the database ${name}`]),
@@ -58,17 +63,16 @@ const setUpChange = (program: PackagedProgram, { node, site, origin }: ProgramEl
   ];
   const password = account === undefined ? '' : passwordFile(name);
   const run = script(setUpProgram, name, programFolder(name), site, database, password, grants, setUp);
+  const onOneNode = volume === undefined ? run : { ...run, argv: [volumeProgram, 'lend', volume, ...run.argv] };
   return {
     difference: { node: 'cluster', change: 'add', title: `a new ${title} for ${site}: ${parts.join(', ')}`, origin },
-    steps: [
-      {
-        ...{ id: `${node}/set up ${name}`, node, origin },
-        // The database runs, and the folder is copied.
-        wave: 'start',
-        title: `set up ${title}`,
-        action: { kind: 'run', commands: [withTimeout(run, 30 * 60_000)] },
-      },
-    ],
+    steps: (volume === undefined ? [first] : all).map(({ node }) => ({
+      ...{ id: `${node}/set up ${name}`, node, origin },
+      // The database runs, and the folder is copied or can be mounted.
+      wave: volume === undefined ? 'start' : 'first-migrate',
+      title: `set up ${title}${volume === undefined ? '' : ', if this node has its folder'}`,
+      action: { kind: 'run', commands: [withTimeout(onOneNode, 30 * 60_000)] },
+    })),
   };
 };
 

@@ -25,8 +25,8 @@ exec "$@"`;
 
 export const versionsProgram = `${programsFolder}/volume-versions`;
 
-/** The path of a copied folder, or a mirrored volume. */
-export type FolderWithVersions = string | Pick<MirroredFolder, 'name'>;
+/** The path of a copied folder, or a mirrored volume. `inside` leads from its top to a folder, as the nodes print it: `var/www/uploads/`. */
+export type FolderWithVersions = string | (Pick<MirroredFolder, 'name'> & { readonly inside?: string });
 
 const commandIn = (folder: FolderWithVersions, what: string, ...more: readonly string[]): Command => {
   if (typeof folder !== 'string') return command(versionsProgram, what, folder.name, ...more);
@@ -41,19 +41,19 @@ export const listDeleted = (
   version: 'last' | 'of that time' = 'last',
 ): Command => withTimeout(commandIn(folder, version === 'last' ? 'list' : 'list-at', String(since)), 15 * minutesMs);
 
-export const readDeleted = (stdout: string): readonly KeptFile[] =>
+export const readDeleted = (stdout: string, inside = ''): readonly KeptFile[] =>
   stdout.split('\n').flatMap((line) => {
     const [, kind, time, bytes, path = ''] = /^(deleted|replaced|newer|later) (\d+) (\d+) (\S+)$/.exec(line) ?? [];
-    return kind === undefined
+    return kind === undefined || !path.startsWith(inside)
       ? []
-      : [{ kind: kind as KeptFile['kind'], time: Number(time), bytes: Number(bytes), path }];
+      : [{ kind: kind as KeptFile['kind'], time: Number(time), bytes: Number(bytes), path: path.slice(inside.length) }];
   });
 
-export const restoreDeleted = (folder: FolderWithVersions, files: readonly KeptFile[]): Command =>
-  withTimeout(
-    withStdin(commandIn(folder, 'restore'), files.map(({ kind, time, path }) => `${kind} ${time} ${path}\n`).join('')),
-    30 * minutesMs,
-  );
+export const restoreDeleted = (folder: FolderWithVersions, files: readonly KeptFile[]): Command => {
+  const inside = typeof folder === 'string' ? '' : (folder.inside ?? '');
+  const lines = files.map(({ kind, time, path }) => `${kind} ${time} ${inside}${path}\n`);
+  return withTimeout(withStdin(commandIn(folder, 'restore'), lines.join('')), 30 * minutesMs);
+};
 
 /** Returns the path as text for people. */
 export const printPath = (path: string): string => {

@@ -1,5 +1,7 @@
 /** The settings of the program site-users, with each site's share of the machine. */
+
 import type { ClusterConfig, ServiceConfig } from '../../config/cluster-config.ts';
+import { writtenFoldersOf } from '../../config/mirrored-folders.ts';
 import { hasUser, type OwnedSite, ownedSites, poolName } from '../../config/site-accounts.ts';
 import type { SiteConfig } from '../../config/site-config.ts';
 import { siteFolder } from '../../config/site-names.ts';
@@ -82,7 +84,7 @@ const hiddenFolders = (config: ClusterConfig): readonly string[] => {
     ...[...config.services, ...config.backends].flatMap(({ name, server }) =>
       server?.files?.folder === undefined ? [] : siteFolder(name),
     ),
-    ...config.services.flatMap(({ sync = [] }) => sync.filter(isOutsideOfSites)),
+    ...config.services.flatMap((service) => writtenFoldersOf(service).filter(isOutsideOfSites)),
     '/var/log/nginx',
   ]
     .filter((path) => !closed.has(path) && !path.startsWith('/srv/volumes/'))

@@ -1,9 +1,11 @@
 /** Finds what stays with www-data, although a site that got its account by default may need it. Only the admin knows whose it is. */
+
 import type { Risk } from '../../config/accept.ts';
 import type { ClusterConfig, ServiceConfig } from '../../config/cluster-config.ts';
+import { writtenFoldersOf } from '../../config/mirrored-folders.ts';
 import { databaseField, hasOwnerByPath, type OwnedSite, ownedSites } from '../../config/site-accounts.ts';
 import { sharedAccount, siteFolder } from '../../config/site-names.ts';
-import { copiedFolders } from '../uploads/copied-folder.ts';
+import { describeFolders } from '../uploads/copied-folder.ts';
 
 const orShare =
   'Sites that share it need the same account. Write at each: user: NAME. Sites that run as www-data stay so with: user: www-data';
@@ -44,18 +46,22 @@ const folders = (config: ClusterConfig, service: ServiceConfig): readonly Risk[]
   );
   // The admin's own configuration comes with programs that relais does not know.
   if (sites.some(({ conf }) => conf) && syncOptions.some(({ site }) => site)) return [];
-  return copiedFolders({ ...config, services: [service] }).flatMap(({ path, siteUser, program }) => {
-    const place = syncEntries.find(({ folder }) => folder === path)?.place;
-    const isNamed =
-      siteUser !== undefined || hasOwnerByPath(path) || syncOptions.some(({ folder, site }) => folder === path && site);
-    if (place === undefined || isNamed || !('user' in program) || program.user !== sharedAccount) return [];
-    const choices = sites.slice(0, 3).map(({ serverName }) => `{ folder: ${path}, site: ${serverName} }`);
-    return {
-      ...{ code: 'config/folder-site', place },
-      message: `${path} belongs to no site, and each has its own account.`,
-      remedy: `Name the site that writes there: ${choices.join(' or ')}\n${orShare}`,
-    };
-  });
+  return describeFolders({ ...config, services: [service] }, writtenFoldersOf).flatMap(
+    ({ path, siteUser, program }) => {
+      const place = syncEntries.find(({ folder }) => folder === path)?.place;
+      const isNamed =
+        siteUser !== undefined ||
+        hasOwnerByPath(path) ||
+        syncOptions.some(({ folder, site }) => folder === path && site);
+      if (place === undefined || isNamed || !('user' in program) || program.user !== sharedAccount) return [];
+      const choices = sites.slice(0, 3).map(({ serverName }) => `{ folder: ${path}, site: ${serverName} }`);
+      return {
+        ...{ code: 'config/folder-site', place },
+        message: `${path} belongs to no site, and each has its own account.`,
+        remedy: `Name the site that writes there: ${choices.join(' or ')}\n${orShare}`,
+      };
+    },
+  );
 };
 
 const databases = (service: ServiceConfig): readonly Risk[] => {

@@ -4,8 +4,9 @@ import type { Check, CheckInput } from '../../checks/check.ts';
 import { quote } from '../../command/quote.ts';
 import { type Risk, refuseRisks } from '../../config/accept.ts';
 import { stacksWithValkey } from '../../config/backends.ts';
+import { boundFoldersOf, volumesOf, writtenFoldersOf } from '../../config/mirrored-folders.ts';
 import { type Diagnostic, fault, note, type Place, warning } from '../../diagnostic/diagnostic.ts';
-import { copiedFolders } from './copied-folder.ts';
+import { copiedFolders, describeFolders } from './copied-folder.ts';
 import type { CopiedFolder } from './copied-folders-element.ts';
 import { changesOwner, ownerOf, type SeenByNode } from './folder-owner.ts';
 import { askFolders, type FolderSeen, readFolders } from './folders-seen.ts';
@@ -14,7 +15,8 @@ export const foldersToCopy: Check = {
   id: 'copied-folders',
   title: 'The folders of sync: can be replicated',
   run: async (input) => {
-    const folders = wantedFolders(input);
+    const [copied, bound] = [wantedFolders(input, 'copied-folders'), wantedFolders(input, 'bound-folders')];
+    const folders = [...copied, ...bound];
     if (folders.length === 0) return [];
     const ask = askFolders(folders);
     const seen = new Map(
@@ -27,10 +29,14 @@ export const foldersToCopy: Check = {
     );
     const found = [
       ...[...seen].flatMap(([host, { hasRsync }]) => (hasRsync ? rsyncRuns(host, input.config.place) : [])),
-      ...folders.flatMap((folder) => judge(folder, seen, placeOf(folder, input))),
+      ...copied.flatMap((folder) => judge(folder, seen, placeOf(folder, input))),
+      // A volume keeps the files of a server whole.
+      ...bound
+        .flatMap((folder) => judge(folder, seen, placeOf(folder, input)))
+        .filter(({ code }) => code !== 'check/copied-database'),
     ];
-    const prepared = input.config.services.flatMap((service) => service.prepared ?? []);
-    const staying = folders.filter(({ path }) => prepared.every(({ folder }) => folder !== path));
+    const moving = volumesOf(input.config).flatMap(({ folder, bound: own }) => own?.map(({ path }) => path) ?? folder);
+    const staying = copied.filter(({ path }) => !moving.includes(path));
     return found.length > 0 || input.config.nodes.length < 2 || staying.length === 0
       ? found
       : [lastSecond(staying, input)];
@@ -52,13 +58,17 @@ const lastSecond = (folders: readonly CopiedFolder[], input: CheckInput): Diagno
   });
 
 /** Returns the folders of the plan, if there is one. It knows the users of units that the apply will install. */
-const wantedFolders = ({ config, desired }: CheckInput): readonly CopiedFolder[] => {
-  const element = [...(desired?.nodes.values() ?? [])][0]?.get('copied-folders');
-  return element?.kind === 'copied-folders' ? element.folders : copiedFolders(config);
+const wantedFolders = (
+  { config, desired }: CheckInput,
+  kind: 'copied-folders' | 'bound-folders',
+): readonly CopiedFolder[] => {
+  const element = [...(desired?.nodes.values() ?? [])][0]?.get(kind);
+  if (element?.kind === kind) return element.folders;
+  return kind === 'copied-folders' ? copiedFolders(config) : describeFolders(config, boundFoldersOf);
 };
 
 const placeOf = ({ path }: CopiedFolder, { config }: CheckInput): Place =>
-  config.services.find(({ sync = [] }) => sync.includes(path))?.place ?? config.place;
+  config.services.find((service) => writtenFoldersOf(service).includes(path))?.place ?? config.place;
 
 const judge = (folder: CopiedFolder, seen: SeenByNode, place: Place): readonly Diagnostic[] => {
   const { path } = folder;

@@ -9,12 +9,19 @@ import { stackUser, volumesFolder } from '../../config/stack-names.ts';
 import { type ControllerContent, withoutContent } from '../service-kind.ts';
 import type { CopiedFolder, CopyPeer } from './copied-folders-element.ts';
 
-export const copiedFolders = (
-  { services, backends }: Pick<ClusterConfig, 'services' | 'backends'>,
+type WithServices = Pick<ClusterConfig, 'services' | 'backends'>;
+
+export const copiedFolders = (config: WithServices, content?: ControllerContent): readonly CopiedFolder[] =>
+  describeFolders(config, ({ sync = [] }) => sync, content);
+
+/** Finds the options and the program of each folder that `pathsOf` returns. */
+export const describeFolders = (
+  { services, backends }: WithServices,
+  pathsOf: (service: ServiceConfig) => readonly string[],
   content: ControllerContent = withoutContent,
 ): readonly CopiedFolder[] =>
   services.flatMap((service) =>
-    (service.sync ?? []).map((path): CopiedFolder => {
+    pathsOf(service).map((path): CopiedFolder => {
       const { except = [], keepDays } = service.syncOptions?.find(({ folder }) => folder === path) ?? {};
       const stack = [...services, ...backends].find(({ name }) => volumesFolder(name) === path)?.server?.compose?.stack;
       const siteUser = service.server?.sites.find(({ ownFolders }) => ownFolders?.includes(path))?.user;

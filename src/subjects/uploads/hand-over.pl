@@ -27,17 +27,17 @@ our $answer_s = 30;
 
 # ---- The services, and Syncthing ----
 sub note {
-    my ($text) = @_;
     require Sys::Syslog;
     Sys::Syslog::openlog('relais', '', 'daemon');
-    Sys::Syslog::syslog('notice', '%s', $text);
+    Sys::Syslog::syslog('notice', '%s', $_[0]);
     return;
 }
 
 # Lines of the list: a service, its address, a folder. The folder's owner runs the Syncthing that copies it.
 sub services {
     my ($is_wanted) = @_;
-    my %services;
+    my (%services, %is_on_volume);
+    $is_on_volume{$_} = 1 for map { split /\n/, text_of($_) } glob '/var/lib/relais-volumes/*/folders';
     open my $in, '<', $list or return;
     while (<$in>) {
         my ($name, $ip, $folder) = /^(\S+) (\S+) (.+)$/ or next;
@@ -45,7 +45,7 @@ sub services {
         # The user of containers may have the number of another account. Root has their folder once it is mirrored.
         my $own = $folder =~ m{^/srv/volumes/([^/]{1,24})} ? 'compose-' . lc $1 : '';
         my $user = (getpwnam($own) // -1) == $uid ? $own : getpwuid($uid) // next;
-        next if $own && !$uid || !$is_wanted->($name, $ip, $folder);
+        next if $own && !$uid || $is_on_volume{$folder} || !$is_wanted->($name, $ip, $folder);
         $services{$name} ||= { name => $name, ip => $ip, folders => {} };
         push @{ $services{$name}{folders}{$user} }, $folder;
     }

@@ -37,13 +37,15 @@ export const handOverPackages = ({ services }: Pick<ClusterConfig, 'services'>):
 export const filesParts = ({ services, backends }: ClusterConfig): readonly Part[] => {
   const stackOf = (folder: string): string | undefined =>
     backends.find(({ name, server }) => server.compose !== undefined && volumesFolder(name) === folder)?.name;
-  return services.flatMap(({ name: service, sync = [] }) =>
+  return services.flatMap(({ name: service, sync = [], mirrored = [] }) =>
     [...Map.groupBy(sync, stackOf)].map(([stack, folders]): Part => {
       const step = (verb: string): readonly string[] => [handOverProgram, verb, ...folders];
       const commands = { prepare: step('send'), release: step('leave'), take: step('arrive'), finish: step('left') };
       const name = stack === undefined ? 'files' : `volumes of ${stack}`;
       const marks = folders.map((folder) => `${elsewhere}/files${folder.replaceAll('/', ':')}`);
-      return { service, name, role: 'data', stack, commands, marks };
+      // Only the volume knows which folders have moved onto it.
+      const after = stack === undefined && mirrored.some(({ bound }) => bound) ? { after: 'volume' } : {};
+      return { service, name, role: 'data', stack, commands, marks, ...after };
     }),
   );
 };

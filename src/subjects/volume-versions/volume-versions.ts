@@ -1,7 +1,7 @@
 /** Keeps the deleted and replaced files of mirrored volumes, for `relais files`. See docs/decisions/backups.md */
 import { entryPoint } from '../../command/node-package.ts';
 import { runPaths } from '../../command/run-paths.ts';
-import type { MirroredFolder } from '../../config/cluster-config.ts';
+import type { BoundFolder, MirroredFolder } from '../../config/cluster-config.ts';
 import { mirroredFoldersOf } from '../../config/mirrored-folders.ts';
 import type { VersionsSettings } from '../../contracts/volume-versions.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
@@ -36,11 +36,11 @@ export const volumeVersions: Subject = {
 const unitOf = (name: string, kind: 'service' | 'timer'): string => `relais-volume-${name}.versions.${kind}`;
 
 const elementsOf = (mirrored: MirroredFolder, node: string): readonly Element[] => {
-  const { name, keepDays = 30, except = [], serverFolders = [], place: origin } = mirrored;
+  const { name, keepDays = 30, except = [], serverFolders = [], bound, place: origin } = mirrored;
   const file = (path: string, content: string): FileElement => {
     return { kind: 'file', node, path, content, mode: 0o644, owner: 'root:root', of: 'systemd', origin };
   };
-  const settings: VersionsSettings = { keepDays, except: [...except, ...serverFolders] };
+  const settings: VersionsSettings = bound ? settingsOf(bound) : { keepDays, except: [...except, ...serverFolders] };
   return [
     file(`/etc/relais/volume-versions/${name}.json`, `${JSON.stringify(settings, undefined, 2)}\n`),
     file(`/etc/systemd/system/${unitOf(name, 'service')}`, serviceText(name)),
@@ -48,6 +48,16 @@ const elementsOf = (mirrored: MirroredFolder, node: string): readonly Element[] 
     { kind: 'unit', node, unit: unitOf(name, 'timer'), enabled: true, active: true, origin },
   ];
 };
+
+/** The two folders at the top have files on their way onto the volume, and off it. */
+const settingsOf = (bound: readonly BoundFolder[]): VersionsSettings => ({
+  keepDays: Math.max(...bound.map(({ keepDays = 30 }) => keepDays)),
+  keepDaysIn: Object.fromEntries(bound.map(({ path, keepDays = 30 }) => [path, keepDays])),
+  except: [
+    ...['/.arriving', '/.leaving'],
+    ...bound.flatMap(({ path, except }) => except.map((name) => path + (name.startsWith('/') ? name : `/**/${name}`))),
+  ],
+});
 
 /** It stops before the volume's unit, which can't detach a disk that has a snapshot. */
 const serviceText = (name: string): string => `# Made by relais: see docs/backups.md

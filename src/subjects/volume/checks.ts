@@ -3,19 +3,33 @@ import type { Check } from '../../checks/check.ts';
 import { script, withTimeout } from '../../command/command.ts';
 import { howToAccept } from '../../config/accept.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
-import { volumesOf, whyNoMirror } from '../../config/mirrored-folders.ts';
+import { volumesOf, whyNoMirror, writtenFoldersOf } from '../../config/mirrored-folders.ts';
 import { volumeNumber, volumesFolder } from '../../config/stack-names.ts';
 import { firstBytes, reserveBytes } from '../../config/volume-size.ts';
 import { type Diagnostic, fault, note, type Place } from '../../diagnostic/diagnostic.ts';
 import { stacksOf } from '../compose/compose.ts';
 import { volumesHome } from './names.ts';
 
-/** Two lines for the node, then one for each stack. `used` has the bytes and the number of files that a new volume gets. */
+/** Two lines for the node, then some for each volume. That of a service has its folders after its name: `web:bound /var/www/uploads`. `used` has the bytes and the number of files that a new volume gets. */
 const look = `home=$1; shift
 [ -d "$home" ] && disk=$home || disk=/var/lib
 modprobe --dry-run --quiet drbd 2>/dev/null && echo drbd
 echo "free $(df -B1 --output=avail "$disk" | tail -n 1)"
+for each in "$home"/*; do
+  name=\${each##*/}
+  [ -s "$each/folders" ] || continue
+  if mountpoint -q "/srv/volumes/$name"; then echo "serves $name"; else echo "copies $name"; fi
+  echo "peer $name $(sed -n 's/^  "peer": "\\(.*\\)",$/\\1/p' "/etc/relais/volumes/$name.json" 2>/dev/null)"
+done
+total() { unit=$1; shift; for one; do [ ! -d "$one" ] || grep -qsxF "$one" "$home/$name/folders" || du -s "$unit" "$one"; done | awk '{ sum += $1 } END { printf "%.0f", sum }'; }
 for each; do
+  case $each in *:bound\\ *)
+    name=\${each%%:*}
+    [ ! -e "$home/$name/data.img" ] || echo "image $name $(stat -c %s "$home/$name/data.img")"
+    echo "used $name $(total -B1 \${each#* }) $(total --inodes \${each#* })"
+    [ ! -s "$home/$name/folders" ] || echo "volume $name"
+    continue ;;
+  esac
   name=\${each%:*} folder=/srv/volumes/\${each%:*}
   if grep -qs '"isInUse": true' "$home/$name/copy.json"; then echo "volume $name"; continue
   elif [ -e "$folder/.stfolder" ]; then echo "copied $name"
@@ -29,11 +43,14 @@ echo end`;
 
 export const volumesFit: Check = {
   id: 'volumes',
-  title: 'the volumes of the stacks fit the nodes',
-  isFor: (config) => stacksOf(config).length > 0,
+  title: 'the mirrored volumes fit the nodes',
+  isFor: (config) => stacksOf(config).length > 0 || config.services.some((each) => writtenFoldersOf(each).length > 0),
   run: async ({ config, nodes, options }) => {
     const stacks = stacksOf(config).map(({ name, stack }) => `${name}:${stack?.isMirrored ? 'mirrored' : ''}`);
-    const ask = withTimeout(script(look, volumesHome, ...stacks), 600_000);
+    const services = volumesOf(config).flatMap(({ name, bound }) =>
+      bound ? [`${name}:bound`, ...bound.map(({ path }) => path)].join(' ') : [],
+    );
+    const ask = withTimeout(script(look, volumesHome, ...stacks, ...services), 600_000);
     const seen = nodes.map(async ({ node, host }) => ({
       host: node.name,
       text: (await host.run(ask, options)).stdout,
@@ -67,7 +84,20 @@ export const judgeNodes = (config: ClusterConfig, seen: readonly Seen[]): readon
   ...sameNumbers(config),
   ...seen.flatMap((node) => judgeNode(config, node, seen)),
   ...stacksOf(config).flatMap(({ name, place }) => judgeData(config, name, place, seen)),
+  ...seen.flatMap((node) => leavesWithData(config, node)),
 ];
+
+/** The node that has a volume gives its folders back. If that one is removed, the other one would go on with a copy that is a minute old. */
+const leavesWithData = (config: ClusterConfig, { host, text }: Seen): readonly Diagnostic[] =>
+  [...text.matchAll(/^copies (\S+)\npeer \S+ (\S+)$/gm)].flatMap(([, name, peer]) =>
+    config.nodes.some((node) => node.name === peer)
+      ? []
+      : fault('check/volume-data-left', {
+          ...{ host, place: config.place },
+          message: `The newest files of ${name} are on its mirrored volume, which ${host} has not mounted.`,
+          remedy: `Before you remove ${peer} from the file, move the service: relais move ${name} ${host}`,
+        }),
+  );
 
 const judgeNode = (config: ClusterConfig, node: Seen, seen: readonly Seen[]): readonly Diagnostic[] => {
   const [{ host, text }, [first]] = [node, volumesOf(config)];
@@ -148,6 +178,6 @@ const sameNumbers = (config: ClusterConfig): readonly Diagnostic[] =>
       : fault('check/volume-same-port', {
           place: second.place,
           message: `The volumes of ${first?.name} and ${second.name} would both get port ${port}, which follows from the name.`,
-          remedy: 'Give the stack that is new another name.',
+          remedy: 'Give the new one another name.',
         }),
   );

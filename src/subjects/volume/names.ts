@@ -8,7 +8,7 @@ export const volumeUnit = (name: string): string => `relais-volume-${name}.servi
 export const volumesHome = '/var/lib/relais-volumes';
 
 export const volumePackages = [
-  ...['dmsetup', 'drbd-utils', 'e2fsprogs', 'kmod', 'psmisc', 'python3', 'rsync'],
+  ...['dmsetup', 'drbd-utils', 'e2fsprogs', 'iptables', 'kmod', 'psmisc', 'python3', 'rsync'],
   ...['wireguard-go', 'wireguard-tools'],
 ];
 

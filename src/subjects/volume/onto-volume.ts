@@ -3,11 +3,16 @@
  * one moves the files before it changes anything else, and then removes Syncthing. src/node/relais/volume/switch.py does the work.
  */
 import { command, script, withTimeout } from '../../command/command.ts';
-import type { ClusterConfig } from '../../config/cluster-config.ts';
-import { mirroredFoldersOf, withPreparedVolumes } from '../../config/mirrored-folders.ts';
+import type { ClusterConfig, ServiceConfig } from '../../config/cluster-config.ts';
+import {
+  boundFoldersOf,
+  mirroredFoldersOf,
+  withCopiedFolders,
+  withPreparedVolumes,
+} from '../../config/mirrored-folders.ts';
 import { readyAttribute, serverId } from '../../config/servers.ts';
 import { stackProgram, stackUnit, stackUser, volumesFolder } from '../../config/stack-names.ts';
-import { fault } from '../../diagnostic/diagnostic.ts';
+import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import type { Element } from '../../plan/element.ts';
 import type { Change } from '../../plan/element-kind.ts';
 import type { Observed } from '../../plan/observed.ts';
@@ -18,7 +23,9 @@ import { definitionFile } from '../compose/compose.ts';
 import type { Subject } from '../subject.ts';
 import { configurationFile } from '../uploads/copied-folder.ts';
 import { handOverProgram } from '../uploads/hand-over.ts';
-import { settingsFile, volumeProgram } from './names.ts';
+import { appliedFolders } from './bound-folders.ts';
+import { settingsFile, volumeProgram, volumesHome } from './names.ts';
+import type { VolumeElement } from './volume-element.ts';
 import { askDataIn } from './volume-kind.ts';
 
 type Elements = Iterable<ReadonlyMap<string, Element>>;
@@ -26,7 +33,7 @@ type Elements = Iterable<ReadonlyMap<string, Element>>;
 const withSyncthing = (config: ClusterConfig, nodes: Elements): ReturnType<typeof mirroredFoldersOf> => {
   const seen = [...nodes].flatMap((elements) => [...elements.values()].filter((each) => each.kind === 'volume'));
   return mirroredFoldersOf(config).filter(({ name }) => {
-    const places = seen.filter((each) => each.name === name).map(({ dataIn }) => dataIn);
+    const places = seen.filter((each) => each.name === name && !each.isBound).map(({ dataIn }) => dataIn);
     return places.includes('syncthing') && !places.includes('volume');
   });
 };
@@ -34,12 +41,41 @@ const withSyncthing = (config: ClusterConfig, nodes: Elements): ReturnType<typeo
 export const firstRound = (config: ClusterConfig, observed: Observed): ClusterConfig | undefined => {
   const nodes = [...observed.values()].map(({ elements }) => elements);
   const names = withSyncthing(config, nodes).map(({ name }) => name);
+  const [folders, returning] = [foldersToMerge(config, nodes), returningFolders(config, observed)];
+  if (returning.length > 0) {
+    const plain = ({ sync, ...service }: ServiceConfig): ServiceConfig => ({
+      ...service,
+      sync: sync?.filter((path) => !returning.includes(path)),
+    });
+    return { ...config, services: config.services.map(plain) };
+  }
+  const ids = [...names, ...folders.map(({ name, folder }) => `${name} ${folder}`)].map((each) => `volume ${each}`);
   const isConfirmed = config.nodes.every(({ name: node }) => {
     const { applied, lastApply } = observed.get(node) ?? {};
-    const hasAll = names.every((name) => applied?.elements[`volume ${name}`] !== undefined);
+    const hasAll = ids.every((id) => applied?.elements[id] !== undefined);
     return hasAll && applied?.apply === undefined && (lastApply?.unconfirmed ?? []).length === 0;
   });
-  return names.length === 0 || isConfirmed ? undefined : withPreparedVolumes(config, names);
+  if (ids.length === 0 || isConfirmed) return undefined;
+  const paths = folders.map(({ folder }) => folder);
+  return withCopiedFolders(withPreparedVolumes(config, names), paths);
+};
+
+/** Syncthing copies them so far, or has to merge them first, because the nodes have different files. */
+const foldersToMerge = (config: ClusterConfig, nodes: Elements): readonly VolumeElement[] => {
+  const seen = [...nodes].flatMap((elements) => [...elements.values()].filter((each) => each.kind === 'volume'));
+  return config.services.flatMap(boundFoldersOf).flatMap((path) => {
+    const own = seen.filter(({ folder }) => folder === path);
+    const isDifferent = own.some(({ dataIn, files }) => dataIn === 'syncthing' || files !== own[0]?.files);
+    return isDifferent && own.every(({ dataIn }) => dataIn !== 'volume') ? own.slice(0, 1) : [];
+  });
+};
+
+/** They go from a volume to Syncthing, and are plain folders in between. */
+const returningFolders = (config: ClusterConfig, observed: Observed): readonly string[] => {
+  const bound = mirroredFoldersOf(config).flatMap((each) => each.bound ?? []);
+  return appliedFolders([...observed.values()].map(({ applied }) => applied)).filter(
+    (path) => config.services.some(({ sync }) => sync?.includes(path)) && bound.every((each) => each.path !== path),
+  );
 };
 
 /** Only the node with the address has the files that count, and only while Syncthing holds none back. */
@@ -80,18 +116,28 @@ export const refusesRollback: Subject['refusesRollback'] = async ({ add, remove 
   const names = [...add, ...remove].flatMap(
     (path) => /\/(?:volumes\/|files\/compose-)([^/]+)\.(?:json|xml)$/.exec(path)?.[1] ?? [],
   );
+  if (![...add, ...remove].some((path) => /^\/etc\/relais\/(volumes|files)\//.test(path))) return [];
+  const listed = await Promise.all(hosts.map((host) => host.run(script(listServiceVolumes, volumesHome))));
+  const ofServices = [...new Set(listed.flatMap(({ stdout }) => stdout.match(/\S+/g) ?? []))];
   const crossed = [...new Set(names)].filter(
     (name) =>
       add.has(configurationFile(stackUser(name))) ||
-      (remove.has(settingsFile(name)) && !remove.has(definitionFile(name))),
+      (remove.has(settingsFile(name)) && !remove.has(definitionFile(name)) && !ofServices.includes(name)),
   );
+  const restartsCopies = [...add].some((path) => /^\/etc\/relais\/files\/(?!compose-)[^/]+\.xml$/.test(path));
   const found = crossed.map(async (name) => {
     const answers = await Promise.all(hosts.map((host) => host.run(askDataIn(name, volumesFolder(name)))));
     if (answers.every(({ stdout }) => /^(syncthing|none)$/.test(stdout.trim()))) return [];
-    return fault('rollback/data-moved', {
-      message: `Nothing was changed: since then, the files of ${name} have moved onto a mirrored volume, and a rollback can't take them back.`,
-      remedy: 'Undo fewer applies (see relais history), or write the earlier settings into the file, and apply that.',
-    });
+    return dataMoved(name);
   });
-  return (await Promise.all(found)).flat();
+  return [...(await Promise.all(found)).flat(), ...(restartsCopies ? ofServices.map(dataMoved) : [])];
 };
+
+/** Those that have folders. Without Syncthing, they can be undone: the volume gives them back. */
+const listServiceVolumes = 'for home in "$1"/*; do [ ! -s "$home/folders" ] || basename "$home"; done';
+
+const dataMoved = (name: string): Diagnostic =>
+  fault('rollback/data-moved', {
+    message: `Nothing was changed: since then, the files of ${name} have moved onto a mirrored volume, and a rollback can't take them back.`,
+    remedy: 'Undo fewer applies (see relais history), or write the earlier settings into the file, and apply that.',
+  });

@@ -1,13 +1,15 @@
 /** After `relais leave`, the kept node has each volume as a plain folder. src/node/relais/volume/dissolve.py does the work. */
 import { type Command, command } from '../../command/command.ts';
 import { sentProgram } from '../../command/node-package.ts';
-import type { ClusterConfig } from '../../config/cluster-config.ts';
+import type { ClusterConfig, MirroredFolder } from '../../config/cluster-config.ts';
 import { mirroredFoldersOf } from '../../config/mirrored-folders.ts';
 import { stacksOf } from '../compose/compose.ts';
 import { leaveCommand, type Standalone } from '../lifecycle.ts';
 import { volumesHome } from './names.ts';
 
 const namesOf = (config: ClusterConfig): readonly string[] => mirroredFoldersOf(config).map(({ name }) => name);
+
+const pathsOf = ({ folder, bound }: MirroredFolder): readonly string[] => bound?.map(({ path }) => path) ?? [folder];
 
 const dissolve = (verb: string, config: ClusterConfig, timeoutMs = 600_000): Command =>
   leaveCommand(`volumes ${verb}`, command(...sentProgram('volume.dissolve'), verb, ...namesOf(config)), timeoutMs);
@@ -18,12 +20,17 @@ const withVolumes = (verb: string, timeoutMs?: number) => (config: ClusterConfig
 export const standalone: Standalone = {
   summary: 'plain folders with the same data. Each stack restarts once, and its visitors wait',
   // The applied text does not show which stack has one. So these are the words of `sync:`, and `check` asks the node.
-  parts: (config) => mirroredFoldersOf(config).map(({ folder }) => `the copies of ${folder}`),
+  parts: (config) =>
+    mirroredFoldersOf(config)
+      .flatMap(pathsOf)
+      .map((path) => `the copies of ${path}`),
   stays: (config) =>
     mirroredFoldersOf(config).map(
-      ({ name, folder }) => `${folder}, as a plain folder. Its image stays in ${volumesHome}/${name}.left-DATE`,
+      (each) =>
+        `${pathsOf(each).join(', ')}, as a plain folder. Its image stays in ${volumesHome}/${each.name}.left-DATE`,
     ),
-  check: (config) => (stacksOf(config).length === 0 ? undefined : dissolve('check', config, 60_000)),
+  check: (config) =>
+    stacksOf(config).length + namesOf(config).length === 0 ? undefined : dissolve('check', config, 60_000),
   step: (config) =>
     namesOf(config).length === 0
       ? undefined
@@ -31,7 +38,7 @@ export const standalone: Standalone = {
           id: 'volumes',
           title: 'note that the copies of the volumes are complete',
           commands: [dissolve('prepare', config)],
-          noticed: `a wait for ${namesOf(config).join(' and ')}, while the last files are copied and the containers start again`,
+          noticed: `a wait for ${namesOf(config).join(' and ')}, while the last files are copied, and its programs start again`,
         },
   // Only the unit of the plain server starts a stack without its volume.
   afterFiles: withVolumes('keep', 48 * 3_600_000),

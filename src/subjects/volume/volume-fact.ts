@@ -10,7 +10,7 @@ export type VolumeStates = ReadonlyMap<string, VolumeState | 'stopped'>;
 const ask = `for file in /etc/relais/volumes/*.json; do
   [ -e "$file" ] || break
   name=$(basename "$file" .json)
-  echo "$name $(systemctl --quiet is-active "relais-volume-$name.service" && cat "$1/$name/state" 2>/dev/null)"
+  printf '%s %s\\n' "$name" "$(systemctl --quiet is-active "relais-volume-$name.service" && cat "$1/$name/state" 2>/dev/null)"
 done`;
 
 export const volumeStates = defineFact<VolumeStates | undefined>({

@@ -1,5 +1,5 @@
 /** Asks a node where the data of a volume are. They are compared for both nodes together: see onto-volume.ts. */
-import { type Command, script } from '../../command/command.ts';
+import { type Command, script, withTimeout } from '../../command/command.ts';
 import { Unclear } from '../../facts/answer.ts';
 import type { ElementKind } from '../../plan/element-kind.ts';
 import { volumesHome } from './names.ts';
@@ -13,15 +13,29 @@ export const askDataIn = (name: string, folder: string): Command =>
     folder,
   );
 
+/** A folder that can't be read gives no digest. */
+const askFolderIn = (name: string, folder: string): Command =>
+  withTimeout(
+    script(
+      `if grep -qsxF -- "$2" "$1/folders"; then echo volume; elif [ -e "$2/.stfolder" ]; then echo syncthing; else
+files=$([ ! -e "$2" ] || find "$2" -ignore_readdir_race ! -type d -printf '%P %s %Ts\\n') || exit
+echo "none $(printf %s "$files" | LC_ALL=C sort | sha256sum | cut -c 1-32)"; fi`,
+      `${volumesHome}/${name}`,
+      folder,
+    ),
+    600_000,
+  );
+
 export const volumeKind: ElementKind<VolumeElement> = {
   kind: 'volume',
   question: ({ folder }) => `where the files of ${folder} are`,
-  id: ({ name }) => `volume ${name}`,
-  query: ({ name, folder }) => askDataIn(name, folder),
+  id: ({ name, folder, isBound }) => (isBound ? `volume ${name} ${folder}` : `volume ${name}`),
+  query: ({ name, folder, isBound }) => (isBound ? askFolderIn : askDataIn)(name, folder),
   read: ({ stdout }, desired) => {
-    const dataIn = (['volume', 'syncthing', 'none'] as const).find((each) => each === stdout.trim());
+    const [place, files] = stdout.trim().split(' ');
+    const dataIn = (['volume', 'syncthing', 'none'] as const).find((each) => each === place);
     if (dataIn === undefined) throw new Unclear('its answer is empty');
-    return { ...desired, dataIn };
+    return { ...desired, dataIn, ...(files && { files }) };
   },
   change: () => undefined,
 };

@@ -11,10 +11,11 @@ import { programScore, ruledLocation, volumeAttribute } from '../address/address
 import { behind } from '../current/findings.ts';
 import { keysFolder, storePort } from '../current/names.ts';
 import type { Part } from '../hand-over/parts.ts';
-import { assistants, emptyInventory, type Inventory } from '../lifecycle.ts';
+import { assistants, emptyInventory, type Folder, type Inventory } from '../lifecycle.ts';
 import { programFiles } from '../programs.ts';
 import type { Kept, Subject } from '../subject.ts';
 import { beforeMove } from './before-move.ts';
+import { boundChanges, boundElements, boundFoldersKind } from './bound-folders.ts';
 import { volumesFit } from './checks.ts';
 import { settingsFile, volumePackages, volumeProgram, volumesHome, volumeUnit } from './names.ts';
 import { firstRound, movesOntoVolumes, refusesRollback } from './onto-volume.ts';
@@ -31,9 +32,9 @@ const overruledCopies: Kept = {
 };
 
 const hiddenFiles: Kept = {
-  patterns: ['/srv/volumes/*.before-volume-*'],
+  patterns: ['/srv/volumes/*.before-volume-*', `${volumesHome}/*/before-volume-*`],
   code: 'status/files-kept',
-  what: 'the files that were in this folder before its volume was mounted',
+  what: 'files that were in a plain folder before its volume was mounted',
   remedy: (path) => `find ${path} ! -type d -ls`,
   isNote: true,
 };
@@ -42,12 +43,12 @@ export const volume: Subject = {
   name: 'volume',
   title: '[mirrored volumes](volumes.md)',
   risks: copiedLater,
-  kinds: [volumeKind],
+  kinds: [volumeKind, boundFoldersKind],
   firstRound,
-  changes: movesOntoVolumes,
+  changes: (compared) => [...movesOntoVolumes(compared), ...boundChanges(compared)],
   refusesRollback,
   packages: (config) => (volumesOf(config).length === 0 ? [] : volumePackages),
-  elements: (config, node) => elementsOf(config, node),
+  elements: (config, node, content) => [...elementsOf(config, node), ...boundElements(config, node.name, content)],
   openings: (config, node) => openingsOf(config, node),
   // A bonus, so that the other sites of the address go on where no node has the volume.
   constraints: (config) =>
@@ -95,6 +96,8 @@ StartLimitIntervalSec=0
 [Service]
 ExecStart=${volumeProgram} watch ${name}
 KillMode=mixed
+# When it is removed, it first copies its folders back.
+TimeoutStopSec=1h
 Restart=always
 RestartSec=0.2
 SyslogIdentifier=relais-volume
@@ -125,9 +128,14 @@ const elementsOf = (config: ClusterConfig, node: NodeConfig): readonly Element[]
   return [
     ...programFiles(config, node, { volume: entryPoint('volume.commands') }),
     file('/etc/relais/ports/volumes.nft', tunnelRules),
-    ...folders.flatMap(({ name, folder, service, place: origin }): readonly Element[] => {
+    ...folders.flatMap(({ name, folder, bound, service, place: origin }): readonly Element[] => {
       const settings: VolumeSettings = {
         ...{ node: node.name, peer: other.name, folder, address: service.address.ip, number: volumeNumber(name) },
+        ...(bound && {
+          folders: bound.map(({ path, except, isCopied }) => ({ path, except, isCopied })),
+          moreAddresses: service.moreAddresses.map(({ ip }) => ip),
+          hasWebServer: (service.server?.sites ?? []).length > 0,
+        }),
         tunnel: { end, ends: [tunnelEnd(end), tunnelEnd(3 - end)], other: other.address, port: tunnelPort },
         keys: keysFolder(config),
         arbiter: { address: config.arbiter?.address ?? '', port: storePort(config) },
@@ -137,7 +145,9 @@ const elementsOf = (config: ClusterConfig, node: NodeConfig): readonly Element[]
         file(settingsFile(name), `${JSON.stringify(settings, undefined, 2)}\n`, origin),
         file(`/etc/systemd/system/${volumeUnit(name)}`, unitText(name), origin),
         { kind: 'unit', node: node.name, unit: volumeUnit(name), enabled: true, active: true, origin },
-        { kind: 'volume', node: node.name, name, folder, origin },
+        ...(bound?.map(({ path }) => ({ folder: path, isBound: true as const })) ?? [{ folder }]).map(
+          (each): Element => ({ kind: 'volume', node: node.name, name, origin, ...each }),
+        ),
       ];
     }),
   ];
@@ -156,18 +166,20 @@ const inventoryOf = (config: ClusterConfig): Inventory => {
   const folders = volumesOf(config);
   return {
     ...emptyInventory,
-    data: mirroredFoldersOf(config).map(({ folder: path, except }) => ({
-      what: 'the volumes',
-      path,
-      kind: 'mirrored',
-      except,
-    })),
+    data: mirroredFoldersOf(config).flatMap(({ name, folder, except, bound }) =>
+      (
+        bound?.flatMap((each) => (each.isCopied ? [] : { path: each.path, except: each.except, volume: name })) ?? [
+          { path: folder, except },
+        ]
+      ).map((each): Folder => ({ what: 'the volumes', kind: 'mirrored', ...each })),
+    ),
     units: assistants(...folders.map(({ name }) => volumeUnit(name))),
     logs: folders.map(({ name }) => ({ of: `${name}:volume`, units: [volumeUnit(name)], identifiers: [], files: [] })),
-    parts: folders.map(({ name, service }): Part => {
+    parts: folders.map(({ name, bound, service }): Part => {
       const step = (verb: string): readonly string[] => [volumeProgram, verb, name];
-      const commands = { release: step('release'), take: step('take'), finish: step('release') };
-      return { service: service.name, name: `volume of ${name}`, role: 'data', stack: name, commands };
+      const commands = { release: step('release'), take: step('take'), finish: step(bound ? 'finish' : 'release') };
+      const own = bound ? { name: 'volume' } : { name: `volume of ${name}`, stack: name };
+      return { service: service.name, role: 'data', commands, ...own };
     }),
   };
 };

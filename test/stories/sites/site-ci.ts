@@ -1,4 +1,4 @@
-/** The site of CI's story: nginx with a PHP shop on MariaDB and its uploads, and a stack with PostgreSQL, Valkey and a mirrored volume. */
+/** The site of CI's story: nginx with a PHP shop on MariaDB and its uploads, and a stack with PostgreSQL, Valkey and a volume of its own. */
 import { inFolder, shopPages } from '../../real/differential/sites.ts';
 import { logins } from '../../support/probes/logins.ts';
 import { mirroredProbes } from '../../support/probes/mirrored.ts';
@@ -11,7 +11,10 @@ import { siteName } from '../../support/probes/work/work-probe.ts';
 import { pagesIn, type Site } from '../site.ts';
 import { appService, appVolumes, dataServices } from './php-stack.ts';
 
-const ofShop = [rowsIn.mariadb, uploads, logins];
+const ofShop = {
+  copied: [rowsIn.mariadb, uploads, logins],
+  mirrored: [rowsIn.mariadb, { ...uploads, mayLoseMs: 0 }, logins],
+};
 const ofStack = {
   copied: Object.values(stackProbes),
   mirrored: Object.values({ ...stackProbes, uploads: mirroredProbes.uploads }),
@@ -31,7 +34,7 @@ export const shopWithStack = (name: string, files: 'mirrored' | 'copied', ofShop
   debian: '13',
   hosts: files === 'mirrored' ? 'both-databases-and-volumes' : 'both-databases-and-stacks',
   engines: ['postgresql', 'mariadb'],
-  services: [[...ofShop, ...ofStack[files]]],
+  services: [[...ofShop[files], ...ofStack[files]]],
   // Three requests a second in all, so that one core can carry the lab.
   writeEveryMs: 2000,
   work: [oneHolder, pages, containersOfSite, containersOnce],
@@ -41,7 +44,7 @@ nodes: { web1: ${web1}, web2: ${web2} }
 arbiter: ${arbiter}
 fencing: none
 failover: patient
-${files === 'copied' ? 'accept: [asynchronous-files:app]\n' : ''}services:
+${files === 'copied' ? 'accept: [asynchronous-files:app, asynchronous-files:web]\n' : ''}services:
   web:
     address: ${addresses[0]}/24
     database: [postgresql, { engine: mariadb, names: [${databaseName}] }]
@@ -61,7 +64,7 @@ ${dataServices}volumes: { uploads: , db: }
     'pages/index.php': pageOfVersion(version),
     'pages/start.sh': start,
     ...inFolder('shop', shopPages),
-    ...pagesIn('shop', ofShop),
+    ...pagesIn('shop', ofShop[files]),
     'shop/index.php': pageOfVersion(version),
   }),
 });

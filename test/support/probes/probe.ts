@@ -3,6 +3,7 @@
  * judge.ts compares. A new kind of data needs a file here, a line in of-subjects.ts, and a place in a story's site.
  */
 import { randomBytes } from 'node:crypto';
+import { quote } from '../../../src/command/quote.ts';
 import type { Lab } from '../../../src/extras/lab/lab.ts';
 import { runOn } from '../../../src/extras/lab/log-in.ts';
 import type { Item, Promised, Value, Write } from './judge.ts';
@@ -51,6 +52,17 @@ export const copiedWithinMs = 2000;
 
 /** The folder of `sync:`. */
 export const syncedFolder = '/var/www/data';
+
+/** Runs a script for which `$copy` is the top of this node's own copy: a snapshot if the service `web` has that folder on a volume, otherwise nothing. */
+export const inOwnCopy = (script: string, folder = syncedFolder): string => `set -e; export copy=
+if [ -e /etc/relais/volumes/web.json ] && grep -qs '"isInUse": true' /var/lib/relais-volumes/web/copy.json; then
+  top=$(mktemp -d); trap 'rm -rf --one-file-system "$top"' EXIT; mkfifo "$top/in" "$top/out"
+  /usr/local/lib/relais/volume snapshot web "$top/copy" <"$top/in" >"$top/out" &
+  exec 3>"$top/in"; read -r _ <"$top/out"
+  [ ! -d "$top/copy${folder}" ] || copy=$top/copy
+fi
+sh -ec ${quote(script)} sh "$@" 3>&- && code=0 || code=$?
+exec 3>&-; [ -z "$!" ] || wait $!; exit $code`;
 
 /**
  * Makes a page from PHP text, which finds `$do` (prepare, store, replace, delete), `$key` and `$value`. It calls `absent()` if there is nothing to replace or

@@ -1,6 +1,6 @@
 /** Probe for uploads of 1 kB to 20 MB. Like most programs, the page leaves it to the kernel when a file reaches the disk. */
 import { createHash, randomBytes } from 'node:crypto';
-import { copiedWithinMs, linesOn, type Probe, pageOf, type Sent, syncedFolder } from './probe.ts';
+import { copiedWithinMs, inOwnCopy, linesOn, type Probe, pageOf, type Sent, syncedFolder } from './probe.ts';
 
 export const largestUploadBytes = 20_000_000;
 
@@ -59,4 +59,10 @@ elseif ($do != 'prepare' && !move_uploaded_file($_FILES['file']['tmp_name'], $fi
     }),
 });
 
-export const uploads = uploadsIn(uploadsFolder, uploadsFolder);
+/** For a folder of the service `web`. @param folder its name under `sync:` */
+export const uploadsBelow = (folder: string): Probe =>
+  uploadsIn(`${folder}/uploads`, `${folder}/uploads`, (script) =>
+    inOwnCopy(script.replace('"$2"', '"$copy$2"'), folder),
+  );
+
+export const uploads = uploadsBelow(syncedFolder);

@@ -37,6 +37,7 @@ SentFolder = TypedDict(
     {
         "path": str,
         "kind": Literal["copied", "also", "if there", "mirrored"],
+        "volume": NotRequired[str],
         "except": NotRequired[list[str]],
         "filledBy": NotRequired[str],
     },

@@ -33,6 +33,7 @@ class Passed(TypedDict):
 class Folder(TypedDict):
     path: str
     kind: str
+    volume: NotRequired[str]
 
 
 class SentVolume(TypedDict):

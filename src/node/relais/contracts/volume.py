@@ -1,6 +1,16 @@
 """Generated from src/contracts/volume.ts, which explains each field."""
 
-from typing import NotRequired, TypedDict
+from typing import Literal, NotRequired, TypedDict
+
+
+BoundFolder = TypedDict(
+    "BoundFolder",
+    {
+        "path": str,
+        "except": list[str],
+        "isCopied": NotRequired[Literal[True]],
+    },
+)
 
 
 class SettingsTunnel(TypedDict):
@@ -20,6 +30,9 @@ class Settings(TypedDict):
     peer: str
     folder: str
     address: str
+    folders: NotRequired[list[BoundFolder]]
+    moreAddresses: NotRequired[list[str]]
+    hasWebServer: NotRequired[bool]
     number: int
     tunnel: SettingsTunnel
     keys: str

@@ -18,7 +18,6 @@ from typing import TypedDict, cast
 from relais.contracts.current import RecordJson, Settings, State
 from relais.current.copies import Copies, Holdings, read_change_times
 from relais.current.members import Members
-from relais.current.ports import refuse
 from relais.current.rule import Disk, Keeper, Peer, Sight, Why
 from relais.current.store import Record, Store
 from relais.system import paths
@@ -26,6 +25,7 @@ from relais.system.addresses import find_present
 from relais.system.changes import ADDRESS_EVENTS
 from relais.system.corosync import Group
 from relais.system.files import write_file
+from relais.system.nftables import refuse_visitors
 from relais.system.package import Inputs
 
 SETTINGS = Path("/etc/relais/current.json")
@@ -232,7 +232,7 @@ class Watcher:
         addresses, is_closed = self.settings["withoutWebServer"], bool(self.keeper.why)
         if addresses and (is_closed != self.ports[0] or (is_closed and time.monotonic() > self.ports[1] + IDLE_S)):
             with suppress(OSError):
-                refuse(addresses if is_closed else [])
+                refuse_visitors("inet relais_behind", addresses if is_closed else [])
                 self.ports = (is_closed, time.monotonic())
 
     def report(self, sight: Sight, heard: dict[str, Message]) -> None:

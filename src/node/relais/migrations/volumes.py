@@ -26,6 +26,10 @@ def with_volumes(folders: Collection[str]) -> Iterator[list[str]]:
         for path in sorted(glob.glob(f"{SETTINGS}/*.json")):
             name = os.path.basename(path).removesuffix(".json")
             settings: Settings = read_json(path)
+            if any(each["path"] in folders for each in settings.get("folders", [])):
+                taken.callback(run, VOLUME, "return", name)
+                run(VOLUME, "borrow", name)
+                found += [settings["folder"]] if os.path.ismount(settings["folder"]) else []
             if (folder := settings["folder"]) not in folders:
                 continue
             if not (was_mounted := os.path.ismount(folder)):

@@ -41,10 +41,13 @@ def look_at_files() -> FilesState:
     fill_folders()
     digest = hashlib.sha256()
     count = size = 0
-    databases, owners, with_files = {}, set(), set()
+    databases, with_files = {}, set()
     live = [*live_folders(), *(os.path.realpath(each["path"]) for each in mirrored_folders())]
     # A single server sends /usr/local, but not the programs of relais. So their many modules must not count.
     left_out = [escape(each) for each in (*live, f"{PROGRAMS}/python")]
+    # A restore makes their accounts. The plain folder of a spare has the same owner.
+    tops = [top for each in mirrored_folders() if "volume" in each for top in stats(each["path"])]
+    owners = {(each.st_uid, each.st_gid) for each in tops}
     for folder in present_folders():
         for path, found in walk(folder["path"], [*excepted(folder), *left_out]):
             mark = (found.st_size, found.st_mtime_ns, found.st_mode, found.st_uid)

@@ -122,6 +122,6 @@ def verify_files() -> int:
     for path in (each["path"] for each in mirrored_folders() if each["path"] in volumes or not is_new(each)):
         if path not in volumes or volumes[path]["isStale"]:
             raise Refused(f"The files of {time_text(chosen['at'])} lack the newest data of {path}.")
-    for snapshot in (chosen["id"], *(each["id"] for each in volumes.values())):
+    for snapshot in (chosen["id"], *{each["id"] for each in volumes.values()}):
         pipe(restic_words("all", "dump", snapshot, "/", reads=True), ["cat"])
     return about["count"]

@@ -37,36 +37,50 @@ class Sent(NamedTuple):
 def send_volumes(at: int, before: dict[str, SentVolume]) -> Sent:
     """A volume that fails does not keep the others, or the files, from being sent."""
     sent = Sent({}, [])
-    for folder in mirrored_folders():
-        path, mark = folder["path"], mark_of(folder)
-        last = before.get(path)
+    for name in dict.fromkeys(map(name_of, mirrored_folders())):
+        folders = [each for each in mirrored_folders() if name_of(each) == name]
+        paths, mark = [each["path"] for each in folders], "".join(map(mark_of, folders))
+        last = {path: before[path] for path in paths if path in before}
+        is_same = all(
+            each["mark"] == mark and 0 <= at - each["at"] < AGAIN_S and not each["isStale"] for each in last.values()
+        )
         try:
-            if last and mark and last["mark"] == mark and 0 <= at - last["at"] < AGAIN_S and not last["isStale"]:
-                sent.volumes[path] = last
-            elif last or not is_new(folder):
-                sent.volumes[path] = send_volume(folder, at, mark)
+            if mark and len(last) == len(paths) and is_same:
+                sent.volumes.update(last)
+            elif last or not all(map(is_new, folders)):
+                sent.volumes.update(send_volume(folders, at, mark))
         except FAILURES as why:
-            sent.failures.append(f"{path} is not backed up: {str(why).rstrip('.')}.")
-            if last:
-                sent.volumes[path] = last.copy()
+            sent.failures.append(f"{', '.join(paths)} is not backed up: {str(why).rstrip('.')}.")
+            for path, each in last.items():
+                sent.volumes[path] = each.copy()
                 sent.volumes[path]["isStale"] = True
     return sent
 
 
-def send_volume(folder: SentFolder, at: int, mark: str) -> SentVolume:
-    name, state = name_of(folder), state_of(folder)
+def send_volume(folders: list[SentFolder], at: int, mark: str) -> dict[str, SentVolume]:
+    """The folders of a service share one snapshot."""
+    name, state = name_of(folders[0]), state_of(folders[0])
     if state is not None and not state["record"]["isInUse"]:
         raise Refused(f"Its volume has no file system yet. See why: relais logs {name}")
-    real = os.path.realpath(f"{HOME}/volumes/{name}")
+    top = os.path.realpath(f"{HOME}/volumes/{name}")
     # A killed process may have left it.
-    if os.path.ismount(real):
-        succeeds_soon("umount", "--lazy", real)
-    left_out = excepted({"path": real, "kind": "mirrored", "except": folder.get("except", [])})
-    with volume_snapshot(name, real):
-        count, size = prepare_files(real, left_out)
-        words = ["--ignore-inode", *(f"--exclude={each}" for each in left_out), "--", real]
-        made = back_up_changes("all", {"kind": f"volume-{name}", "at": at}, *words)
-    return {"id": made, "at": at, "real": real, "count": count, "bytes": size, "mark": mark, "isStale": False}
+    if os.path.ismount(top):
+        succeeds_soon("umount", "--lazy", top)
+    reals = {each["path"]: top + (each["path"] if "volume" in each else "") for each in folders}
+    left_out = {
+        each["path"]: excepted({"path": reals[each["path"]], "kind": "mirrored", "except": each.get("except", [])})
+        for each in folders
+    }
+    with volume_snapshot(name, top):
+        if absent := [path for path, real in reals.items() if not os.path.isdir(real)]:
+            raise Refused(f"{absent[0]} is not on its volume yet. See why: relais status")
+        sizes = {path: prepare_files(real, left_out[path]) for path, real in reals.items()}
+        words = ["--ignore-inode", *(f"--exclude={each}" for own in left_out.values() for each in own)]
+        made = back_up_changes("all", {"kind": f"volume-{name}", "at": at}, *words, "--", *reals.values())
+    return {
+        path: {"id": made, "at": at, "real": reals[path], "count": count, "bytes": size, "mark": mark, "isStale": False}
+        for path, (count, size) in sizes.items()
+    }
 
 
 def prepare_files(top: str, left_out: list[str]) -> tuple[int, int]:
@@ -84,7 +98,7 @@ def prepare_files(top: str, left_out: list[str]) -> tuple[int, int]:
 
 # ---- What the watcher of a volume reports ----
 def name_of(folder: SentFolder) -> str:
-    return os.path.basename(folder["path"])
+    return folder.get("volume") or os.path.basename(folder["path"])
 
 
 def state_of(folder: SentFolder) -> State | None:

@@ -11,7 +11,6 @@ from relais.site_content.folders import (
     list_files,
     list_names,
     read_lines,
-    write_lines,
     written_at,
 )
 from relais.site_content.live import Live, has_same_bytes
@@ -35,13 +34,13 @@ def merge(site: Site, to: str, *, is_program: bool) -> None:
     # An empty disk in its place is no program that deletes.
     is_whole = any(os.path.lexists(f"{site.live.path}/{name}") for name in list_names(f"{site.brought}/{complete}"))
     first = complete if is_whole else "-"
-    write_lines(site.live_from, first, *(name for name in lines if name not in ("-", first, to)), to)
+    site.note_versions(first, *(name for name in lines if name not in ("-", first, to)), to)
     base = f"{site.brought}/{complete}" if is_whole else None
     versions = Versions(f"{site.brought}/{to}", base, list_known(site, lines))
     paths = sorted(list_files(versions.wanted), key=by_folder)
     changes = [change for path in paths if (change := judge(site.live, path, versions, is_program=is_program))]
     carry_out(site, versions.wanted, changes + find_gone(site.live, versions.wanted, versions.known))
-    write_lines(site.live_from, to)
+    site.note_versions(to)
 
 
 def take_out(site: Site) -> None:

@@ -16,8 +16,9 @@ kept/TIME         files that gave way to others of the same name
 import os
 import re
 import time
+from contextlib import suppress
 
-from relais.site_content.folders import make, read_link
+from relais.site_content.folders import make, read_link, write_lines
 from relais.site_content.live import Live
 
 
@@ -38,6 +39,12 @@ class Site:
     def find_served(self) -> str | None:
         found = re.fullmatch(r"versions/([^/]+)", read_link(self.link))
         return found[1] if found else None
+
+    def note_versions(self, *names: str) -> None:
+        """On a mirrored volume, live goes to another node. That one finds these lines in an attribute."""
+        write_lines(self.live_from, *names)
+        with suppress(OSError):
+            os.setxattr(self.live.path, "trusted.relais.from", "".join(f"{name}\n" for name in names).encode())
 
     def make_room_to_keep(self, path: str) -> str:
         """Returns where this file of live or of a version is kept."""

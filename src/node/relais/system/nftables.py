@@ -20,6 +20,19 @@ def replace_table(table: str, content: str, limit_s: float | None = None) -> Non
     load(f"table {table}\ndelete table {table}\n" + (content and f"table {table} {{\n{content}}}\n"), limit_s)
 
 
+def refuse_visitors(table: str, addresses: list[str]) -> None:
+    """For programs without a web server that could answer 503. Health checks pass. No address removes the table."""
+    lines = []
+    if addresses:
+        # Before the addresses of containers are translated.
+        lines += ["chain visitors {", "type filter hook prerouting priority raw", "iif lo accept"]
+        for address in addresses:
+            match = f"{'ip6' if ':' in address else 'ip'} daddr {address}"
+            lines += [f"{match} tcp flags syn / syn,ack reject with tcp reset", f"{match} meta l4proto udp drop"]
+        lines.append("}")
+    replace_table(table, "".join(f"{line}\n" for line in lines), limit_s=10)
+
+
 def list_objects(kind: str, *words: str) -> list[dict[str, Any]]:
     """Returns the objects of that kind in `nft list WORDS`: libnftables-json(5)."""
     answer = json.loads(run("nft", "--json", "list", *words) or "{}")

@@ -6,6 +6,9 @@
   volume snapshot NAME FOLDER   shows this node's copy in that folder, prints a line, and ends with its input
   volume alone NAME             for DRBD: takes the other node out of the record
   volume recover NAME           for `relais recover`: this node's copy counts, unless a member has a complete one
+  volume finish NAME            for the folders of a service, when its address is gone
+  volume follow NAME            on the node that serves: binds the folders of the settings, and gives others back
+  volume settle|adopt|adopted|borrow|return|lend NAME …   for `relais apply`: see bound/apply.py
   volume fill|switch|filled NAME   for `relais apply`: see switch.py
   volume room NAME BYTES, volume commit NAME   for `relais adopt`: see direct.py
 """
@@ -25,35 +28,55 @@ PEER_IS_OUTDATED = 4
 
 def main() -> None:
     try:
-        match sys.argv[1:]:
-            case ["watch", name]:
-                from relais.volume.watch import Watcher
-
-                Watcher(Volume(name)).run()
-            case ["take", name, *room]:
-                mount.take(Volume(name), *map(int, room))
-            case ["fill" | "switch" | "filled" as verb, name]:
-                from relais.volume.switch import VERBS
-
-                VERBS[verb](Volume(name))
-            case ["room", name, room]:
-                direct.make_room(Volume(name), int(room))
-            case ["commit", name]:
-                direct.commit(Volume(name))
-            case ["release", name]:
-                mount.release(Volume(name))
-            case ["snapshot", name, folder]:
-                show_snapshot(Volume(name), folder)
-            case ["alone", name]:
-                alone.go_alone(Volume(name))
-                sys.exit(PEER_IS_OUTDATED)
-            case ["recover", name]:
-                alone.recover(Volume(name))
-            case _:
-                sys.exit(__doc__)
+        if not run_for_folders(*sys.argv[1:]):
+            run_verb()
     except OSError as error:
         log(str(error))
         sys.exit(1)
+
+
+def run_for_folders(verb: str = "", name: str = "", *words: str) -> bool:
+    """Returns whether it is a verb for the volume of a service. Each loads only what it needs."""
+    if verb in ("take", "release", "finish", "follow") and Volume(name).bound:
+        from relais.volume.bound import folders
+
+        folders.VERBS[verb](Volume(name))
+    elif verb in ("settle", "adopt", "adopted", "borrow", "return", "lend"):
+        from relais.volume.bound import apply
+
+        apply.VERBS[verb](Volume(name), *words)
+    else:
+        return False
+    return True
+
+
+def run_verb() -> None:
+    match sys.argv[1:]:
+        case ["watch", name]:
+            from relais.volume.watch import Watcher
+
+            Watcher(Volume(name)).run()
+        case ["take", name, *room]:
+            mount.take(Volume(name), *map(int, room))
+        case ["fill" | "switch" | "filled" as verb, name]:
+            from relais.volume.switch import VERBS
+
+            VERBS[verb](Volume(name))
+        case ["room", name, room]:
+            direct.make_room(Volume(name), int(room))
+        case ["commit", name]:
+            direct.commit(Volume(name))
+        case ["release", name]:
+            mount.release(Volume(name))
+        case ["snapshot", name, folder]:
+            show_snapshot(Volume(name), folder)
+        case ["alone", name]:
+            alone.go_alone(Volume(name))
+            sys.exit(PEER_IS_OUTDATED)
+        case ["recover", name]:
+            alone.recover(Volume(name))
+        case _:
+            sys.exit(__doc__)
 
 
 def show_snapshot(volume: Volume, folder: str) -> None:

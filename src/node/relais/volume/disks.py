@@ -5,7 +5,7 @@ import shutil
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 
-from relais.system.files import read_text, remove, sync_path
+from relais.system.files import read_text, remove, sync_path, write_file
 from relais.system.process import Failed, run, succeeds
 from relais.volume.places import Volume
 
@@ -125,6 +125,12 @@ def snapshot(volume: Volume) -> Iterator[str]:
             raise Failed(f"More than an eighth of the volume {volume.name} has changed while it was read.")
     finally:
         end_snapshot(volume)
+
+
+def show_snapshot(volume: Volume, device: str, folder: str) -> None:
+    os.makedirs(folder, mode=0o700, exist_ok=True)
+    write_file(volume.shown_file, folder, is_durable=False)
+    run("mount", "-t", "ext4", "-o", "noatime,nodev", device, folder)
 
 
 def end_left_snapshot(volume: Volume) -> None:

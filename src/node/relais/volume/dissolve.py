@@ -11,12 +11,15 @@ import os
 import shutil
 import sys
 import time
-from contextlib import suppress
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 
+from relais.system import answer_queue
 from relais.system.files import remove, sync_path, write_file
 from relais.system.paths import PROGRAMS
 from relais.system.process import Failed, run, succeeds
 from relais.volume import disks, fill, mount
+from relais.volume.bound import folders, mounts, spare
 from relais.volume.drbd import TUNNEL, TUNNEL_UNIT, Drbd, configuration_file, read_drbd
 from relais.volume.places import HOME, Volume
 from relais.volume.record import load_own
@@ -44,11 +47,11 @@ def check(names: list[str]) -> None:
         raise Failed(f"Only in the {where}, {differing[0]} has a mirrored volume.\nUse the compose.yaml that runs.")
     waiting = [volume for volume in map(Volume, names) if not is_copied(volume)]
     for volume in waiting:
-        if fill.is_replicated_folder(volume):
+        if fill.is_replicated_folder(volume) or any(each.get("isCopied") for each in volume.bound):
             raise Failed(f"{volume.folder} is on its way to a mirrored volume.\nFinish that first: relais apply")
         refuse_incomplete(volume)
     # The draft of a run that was cut off is deleted first.
-    refuse_without_room([volume for volume in waiting if not os.path.exists(draft_of(volume))])
+    refuse_without_room([each for each in waiting if not each.bound and not os.path.exists(draft_of(each))])
 
 
 def refuse_incomplete(volume: Volume) -> None:
@@ -99,6 +102,9 @@ def guard_of(volume: Volume) -> str:
 # ---- The kept node ----
 def keep(names: list[str]) -> None:
     for volume in map(Volume, names):
+        if volume.bound:
+            keep_folders(volume)
+            continue
         unit = f"compose-{volume.name}.service"
         if not is_copied(volume):
             refuse_incomplete(volume)
@@ -122,17 +128,37 @@ def keep(names: list[str]) -> None:
             fill.set_folder_aside(volume)
             os.rename(draft_of(volume), volume.folder)
             sync_path(os.path.dirname(volume.folder))
-        end_queue(volume)
+        answer_queue.end(volume.settings["number"])
         set_home_aside(volume.name)
-        remove(guard_of(volume))
-        with suppress(OSError):
-            os.rmdir(os.path.dirname(guard_of(volume)))
+        remove_guard(volume)
         run("systemctl", "daemon-reload")
         run("systemctl", "start", unit)
     end_tunnel()
     # `relais leave` names a stack that gives no page at its end.
-    for name in names:
+    for name in (each for each in names if not Volume(each).bound):
         succeeds(f"{PROGRAMS}/stack", "await", name, limit_s=300)
+
+
+def keep_folders(volume: Volume) -> None:
+    """The watcher gives them back when it is disabled. After a boot, they are still in the image."""
+    if os.path.exists(volume.home):
+        refuse_incomplete(volume)
+        end_mirror(volume)
+        with opened_image(volume) as top:
+            for folder in (each for each in volume.bound if top and os.path.isdir(top + each["path"])):
+                os.makedirs(folder["path"], exist_ok=True)
+                spare.refresh_folder(volume, {"path": folder["path"], "except": []}, top + folder["path"])
+                # The site may write there before the image is set aside.
+                os.rename(top + folder["path"], f"{top}/.left-{mounts.name_of(folder['path'])}")
+        mounts.close_plain(volume)
+        set_home_aside(volume.name)
+    remove_guard(volume)
+
+
+def remove_guard(volume: Volume) -> None:
+    remove(guard_of(volume))
+    with suppress(OSError):
+        os.rmdir(os.path.dirname(guard_of(volume)))
 
 
 def draft_of(volume: Volume) -> str:
@@ -147,31 +173,31 @@ def copied_marks(volume: Volume) -> tuple[str, str]:
 def is_copied(volume: Volume) -> bool:
     """The draft is complete, or is the folder already. The stack may have written there since."""
     of_node, of_image = copied_marks(volume)
+    if volume.bound:
+        return not os.path.exists(volume.home)
     return os.path.exists(of_image if os.path.exists(volume.home) else of_node)
 
 
 def copy_image(volume: Volume) -> None:
-    """A volume that was never in use has nothing to copy."""
-    image, source, draft = disks.image_of(volume, "data"), f"{volume.run}/image", draft_of(volume)
+    with opened_image(volume) as top:
+        if top:
+            os.makedirs(os.path.dirname(draft_of(volume)), exist_ok=True)
+            copy_files(top, draft_of(volume))
+
+
+@contextmanager
+def opened_image(volume: Volume) -> Iterator[str]:
+    """Yields nothing for a volume that was never in use."""
+    image, top = disks.image_of(volume, "data"), f"{volume.run}/image"
     if fill.read_label(image) in (None, fill.UNFINISHED) and not load_own(volume).record.is_in_use:
+        yield ""
         return
-    os.makedirs(source, exist_ok=True)
-    os.makedirs(os.path.dirname(draft), exist_ok=True)
-    run("mount", "-t", "ext4", "-o", "loop,noatime,nodev", image, source)
+    os.makedirs(top, exist_ok=True)
+    run("mount", "-t", "ext4", "-o", "loop,noatime,nodev", image, top)
     try:
-        copy_files(source, draft)
+        yield top
     finally:
-        succeeds("umount", "--lazy", source)
-
-
-def end_queue(volume: Volume) -> None:
-    """The end of a stack usually removes these rules of compose/network/commit.py. They would drop its packets."""
-    chain = f"relais-volume-{volume.settings['number']}"
-    lines = run("iptables-save", "-t", "mangle").splitlines()
-    if any(line.startswith(f":{chain} ") for line in lines):
-        jumps = [f"-D{line[2:]}" for line in lines if line.endswith(f" -j {chain}")]
-        for words in (*jumps, f"-F {chain}", f"-X {chain}"):
-            run("iptables", "--wait", "-t", "mangle", *words.split())
+        succeeds("umount", "--lazy", top)
 
 
 # ---- Each node ----
@@ -191,8 +217,9 @@ def end_mirror(volume: Volume) -> None:
     succeeds("umount", "--lazy", f"{volume.run}/image")
     run("systemctl", "disable", "--now", f"relais-volume-{volume.name}.service")
     if drbd_of(volume).role:
-        mount.release(volume)
+        (folders.finish if volume.bound else mount.release)(volume)
         run("drbdsetup", "down", volume.resource, limit_s=120)
+    mounts.close_plain(volume)
     disks.detach(volume)
     remove(configuration_file(volume))
 

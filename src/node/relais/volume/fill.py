@@ -15,7 +15,7 @@ from relais.volume import disks, rule
 from relais.volume.drbd import read_drbd
 from relais.volume.places import Volume
 from relais.volume.record import Arbiter, Record, Stored, load_own
-from relais.volume.rsync import copy_files
+from relais.volume.rsync import copy_files, measure
 
 # No name of a volume has a space. Only a file system with this label is ever made again.
 UNFINISHED = "being filled"
@@ -73,10 +73,7 @@ def begin(volume: Volume, room: int = 0) -> None:
     if read_label(volume.device) not in (None, UNFINISHED):
         remedy = f"To begin without them, type on each node: mv {volume.home} {volume.home}.old; then reboot it"
         raise Failed(f"{disks.image_of(volume, 'data')} has files that the record does not know. {remedy}")
-    size = rule.first_size(room, 0)
-    if has_files(volume.folder):
-        used = (run("du", "--summarize", unit, volume.folder, codes=(0, 1)) for unit in ("--block-size=1", "--inodes"))
-        size = max(size, rule.first_size(*(int(each.split()[0]) for each in used)))
+    size = rule.first_size(max(room, measure(volume.folder) if has_files(volume.folder) else 0), 0)
     change_record(volume, size=size)
     if not wait_until(lambda: read_drbd(volume).size >= size, 120):
         raise Failed(f"The volume {volume.name} needs {size // disks.GIB} GiB on each node. See: relais status")

@@ -1,6 +1,8 @@
 """Takes and releases a volume. Both are safe to repeat."""
 
 import os
+import stat
+import time
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 
@@ -10,6 +12,7 @@ from relais.system.process import Failed, run, succeeds
 from relais.system.waiting import wait_until
 from relais.volume import disks, fill
 from relais.volume.alone import go_alone, read_members
+from relais.volume.bound import mounts, spare, users
 from relais.volume.drbd import drbdadm, read_drbd
 from relais.volume.places import RELEASED, Volume
 
@@ -68,17 +71,29 @@ def finish_release(volume: Volume) -> None:
         drbdadm(volume, "resume-io")
     try:
         fill.abandon(volume)
+        unbind(volume)
         unmount(volume)
         # This also ends the copies of the mount in other namespaces: mount_namespaces(7).
         with suppress(OSError):
             os.rmdir(volume.folder)
         if not wait_until(lambda: succeeds("drbdadm", "secondary", volume.resource, limit_s=60), 5):
+            # A process may have opened a bound folder in the last moment.
+            if stat.S_ISBLK(os.stat(volume.device).st_mode) and succeeds("fuser", "--kill", "--mount", volume.device):
+                time.sleep(0.5)
             drbdadm(volume, "secondary")
     except Failed:
         # The other node can then go on alone.
         drbdadm(volume, "disconnect", "--force")
         raise
     remove(volume.muted)
+
+
+def unbind(volume: Volume) -> None:
+    """The covers stay."""
+    paths = [path for path in spare.list_copies(volume) if mounts.state_of(path) == mounts.BOUND]
+    users.end_users(volume, paths, spares_logins=False)
+    for path in paths:
+        mounts.change_to(volume, path, mounts.COVERED)
 
 
 def unmount(volume: Volume) -> None:
@@ -105,7 +120,5 @@ def mounted_snapshot(volume: Volume, folder: str) -> Iterator[None]:
         if volume.is_mounted():
             sync_path(volume.folder)
         with disks.snapshot(volume) as device:
-            os.makedirs(folder, mode=0o700, exist_ok=True)
-            write_file(volume.shown_file, folder, is_durable=False)
-            run("mount", "-t", "ext4", "-o", "noatime,nodev", device, folder)
+            disks.show_snapshot(volume, device, folder)
             yield

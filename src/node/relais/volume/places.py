@@ -22,6 +22,8 @@ class Volume:
             raise Failed(f"This node has no volume {name}.")
         self.settings: Settings = json.loads(text)
         self.node, self.peer, self.folder = self.settings["node"], self.settings["peer"], self.settings["folder"]
+        # For the volume of a service. A stack's has none.
+        self.bound = self.settings.get("folders", [])
         # For DRBD and the device mapper.
         self.resource, self.device = f"relais-{name}", f"/dev/drbd{self.settings['number']}"
         self.home, self.run = f"{HOME}/{name}", f"{VOLUMES}/{name}"

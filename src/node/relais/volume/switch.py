@@ -10,10 +10,9 @@ Each watcher then ends Syncthing's copies, also if the apply is cut off or undon
 import os
 import time
 
-from relais.system.files import remove, sync_path, touch
+from relais.system.files import remove, touch
 from relais.system.output import log
-from relais.system.paths import syncthing_socket
-from relais.system.process import Failed, succeeds
+from relais.system.process import Failed
 from relais.system.waiting import wait_until
 from relais.volume import fill, mount
 from relais.volume.drbd import read_drbd
@@ -74,20 +73,6 @@ def confirm(volume: Volume) -> None:
     if not fill.is_in_use(volume):
         mount.release(volume)
         raise Failed(f"{volume.name} still uses its folder. Nothing is lost. To see why: relais logs {volume.name}")
-
-
-def end_replication(volume: Volume) -> None:
-    """For a volume that is in use. A node with this configuration would count as behind."""
-    user = f"compose-{volume.name.lower()[:24]}"
-    unit, state = f"relais-files@{user}.service", f"/var/lib/relais-files/{user}"
-    if os.path.exists(configuration := f"/etc/relais/files/{user}.xml"):
-        succeeds("systemctl", "disable", "--now", "--no-block", unit)
-        succeeds("systemctl", "try-restart", "--no-block", "relais-hand-over.service")
-        remove(configuration)
-    # Should the stack ever return to Syncthing, these snapshots of SQLite must not replace its databases.
-    elif os.path.exists(f"{state}/cert.pem") and not os.path.exists(syncthing_socket(user)):
-        os.rename(state, f"{state}.before-volume-{time.strftime('%Y%m%d-%H%M%S')}")
-        sync_path(os.path.dirname(state))
 
 
 VERBS = {"fill": fill_while_serving, "switch": switch, "filled": confirm}

@@ -8,6 +8,7 @@ import signal
 import threading
 import time
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import suppress
 
 from relais.contracts.volume import State
@@ -18,13 +19,14 @@ from relais.system.package import Inputs
 from relais.system.process import PIPE, Failed, Process, run, start, succeeds
 from relais.system.quorum import Quorum
 from relais.system.wireguard import NODE_KEY
-from relais.volume import disks, fill, mount, rule
+from relais.volume import disks, fill, mount, rule, syncthing
 from relais.volume.alone import PATIENCE_S, go_alone
+from relais.volume.bound import folders, mounts, spare
+from relais.volume.bound.keeper import Keeper
 from relais.volume.copy import Copy
 from relais.volume.drbd import TUNNEL, Drbd, configuration_file, configure, drbdadm, has_tunnel, keep_tunnel, read_drbd
 from relais.volume.hold import Hold
 from relais.volume.places import CUT_OFF, RELEASED, Volume
-from relais.volume.switch import end_replication
 
 LOOK_S, BUSY_S = 2, 0.5
 # Corosync may wait 4 s for the arbiter's vote.
@@ -37,6 +39,7 @@ class Watcher:
     def __init__(self, volume: Volume) -> None:
         self.volume, self.inputs = volume, Inputs(volume.settings_file, NODE_KEY)
         self.copy, self.hold, self.drbd = Copy(volume), Hold(volume), Drbd()
+        self.keeper = Keeper(volume) if volume.bound else None
         self.quorum: Quorum | None = None
         self.events: Process | None = None
         self.had_peer, self.is_configured, self.is_stopping = False, False, False
@@ -57,7 +60,8 @@ class Watcher:
             events = [self.events.stdout.fileno()] if self.events and self.events.stdout else []
             members = [self.quorum.file.value] if self.quorum else []
             is_settled = len(self.copy.own.record.complete) == 2 and self.drbd.is_connected()
-            ready = select.select([woken, *events, *members], [], [], LOOK_S if is_settled else BUSY_S)[0]
+            rules = [self.keeper.events] if self.keeper and self.volume.is_mounted() else []
+            ready = select.select([woken, *events, *members, *rules], [], [], LOOK_S if is_settled else BUSY_S)[0]
             if events and events[0] in ready and not os.read(events[0], 1 << 16):
                 self.events = None
         if self.is_stopping or self.is_removed():
@@ -70,7 +74,7 @@ class Watcher:
     def look(self) -> None:
         """Each part goes on if another one fails."""
         parts: list[Callable[[], None]] = [self.keep_attached, self.follow_members, self.follow_record]
-        for part in [*parts, self.end_suspension, self.keep_size, self.end_left_snapshot]:
+        for part in [*parts, self.end_suspension, self.keep_size, self.end_left_snapshot, self.keep_folders]:
             try:
                 part()
                 self.errors.pop(part.__name__, None)
@@ -132,8 +136,8 @@ class Watcher:
             # DRBD would make it wait until a promotion has ended, and answer nobody meanwhile.
             with suppress(BlockingIOError), self.volume.lock("mount", waits=False):
                 self.copy.connect(self.drbd)
-        if self.copy.own.record.is_in_use and "Primary" in (self.drbd.role, self.drbd.peer_role):
-            end_replication(self.volume)
+        if not self.keeper and self.copy.own.record.is_in_use and "Primary" in (self.drbd.role, self.drbd.peer_role):
+            syncthing.end(f"compose-{self.volume.name.lower()[:24]}")
             if self.drbd.peer_role == "Primary":
                 fill.set_folder_aside(self.volume)
 
@@ -178,6 +182,10 @@ class Watcher:
     def end_left_snapshot(self) -> None:
         disks.end_left_snapshot(self.volume)
 
+    def keep_folders(self) -> None:
+        if self.keeper:
+            self.keeper.look(self.drbd)
+
     def report(self) -> None:
         volume, drbd, own = self.volume, self.drbd, self.copy.own
         is_complete = self.copy.is_checked and rule.is_complete(volume.node, own, drbd)
@@ -209,6 +217,16 @@ class Watcher:
         if succeeds("attrd_updater", *words, limit_s=2):
             self.published = (is_complete, time.monotonic())
 
+    def work_beside(self, work: Callable[[], None]) -> None:
+        """The volume needs its watcher until the files are copied."""
+        with ThreadPoolExecutor(1) as pool:
+            done = pool.submit(work)
+            while not wait([done], BUSY_S).done:
+                for part in (self.keep_attached, self.follow_members, self.follow_record, self.end_suspension):
+                    with suppress(OSError):
+                        part()
+            done.result()
+
     def stop(self) -> None:
         """At a shutdown, or when an apply has removed the volume. A restart of this unit leaves a mount alone."""
         volume = self.volume
@@ -216,10 +234,17 @@ class Watcher:
         is_wanted = not self.is_removed() and succeeds("systemctl", "--quiet", "is-enabled", unit)
         if volume.is_mounted() and is_wanted and find_present([volume.settings["address"]]):
             return
+        if self.keeper and not is_wanted:
+            self.work_beside(self.keeper.end)
         self.publish(is_complete=False)
         remove(volume.state_file)
         # Otherwise only this node may be leaving the cluster.
         is_last = self.drbd.is_primary() or (self.drbd.is_connected() and self.drbd.peer_role != "Primary")
+        if self.keeper:
+            folders.finish(volume)
+            mounts.close_plain(volume)
+            for path in () if is_wanted else spare.list_copies(volume):
+                spare.forget(volume, path)
         mount.release(volume)
         drbdadm(volume, "down")
         with suppress(OSError):

@@ -4,6 +4,7 @@ import type { Check, CheckedNode, CheckInput } from '../../../checks/check.ts';
 import { type Command, command } from '../../../command/command.ts';
 import { programText } from '../../../command/program-text.ts';
 import type { ClusterConfig } from '../../../config/cluster-config.ts';
+import { writtenFoldersOf } from '../../../config/mirrored-folders.ts';
 import type { SiteConfig } from '../../../config/site-config.ts';
 import { type Diagnostic, fault, type Place, warning } from '../../../diagnostic/diagnostic.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
@@ -45,7 +46,8 @@ const pathsOn = (
   { node }: CheckedNode,
   { config, desired }: Pick<CheckInput, 'config' | 'desired'>,
 ): readonly ServedPath[] =>
-  config.services.flatMap(({ server, sync = [] }) => {
+  config.services.flatMap((service) => {
+    const { server } = service;
     const kind = configuredKinds.find(({ name }) => name === server?.kind);
     const readSite = kind?.configuration.readSite;
     if (server === undefined || kind === undefined || readSite === undefined) return [];
@@ -64,7 +66,7 @@ const pathsOn = (
             : [];
       // relais creates and fills these folders itself.
       const isBrought = (path: string): boolean =>
-        [...sync, '/srv/relais'].some((each) => `${path}/`.startsWith(`${each}/`));
+        [...writtenFoldersOf(service), '/srv/relais'].some((each) => `${path}/`.startsWith(`${each}/`));
       return [
         ...folders.filter(({ path }) => path.startsWith('/') && !isBrought(path)),
         ...socketsIn(text),

@@ -9,10 +9,11 @@ import sqlite3
 import stat
 import sys
 import time
-from contextlib import closing
+from contextlib import closing, suppress
 
 from relais.contracts.restore import FilesOrder, PackOrder
 from relais.offsite.about import ABOUT
+from relais.offsite.folders import is_database
 from relais.offsite.formats import About, SqliteCopy
 from relais.offsite.programs import Refused, call, pipe, succeeds_soon
 from relais.offsite.restic import restic, restic_words
@@ -125,6 +126,8 @@ def prepare_folder(path: str, real: str, stage: str, without_databases: list[str
         is_left_out = any((path + place[len(real) :]).startswith(f"{each}/") for each in without_databases)
         if place.startswith(f"{real}/") and not is_left_out:
             put_sqlite(read_progress()["files"]["id"], entry, stage + place, place)
+    if any(each["path"] == path and "volume" in each for each in read_about()["settings"]["folders"]):
+        skip_numbers_in(stage + real)
     give_to_owners(stage + real, lambda each: not is_volume(path + each[len(stage + real) :]))
 
 
@@ -175,6 +178,15 @@ def put_sqlite(snapshot: str, entry: SqliteCopy, path: str, place: str) -> None:
         report(f"{place} is back as it was, but SQLite can't use it: {why}")
     os.chown(path, entry["uid"], entry["gid"])
     os.chmod(path, entry["mode"])
+
+
+def skip_numbers_in(top: str) -> None:
+    """For a folder from a mirrored volume. Each database keeps its time, so that it is the same on all nodes."""
+    for path in list(paths_in(top)):
+        with suppress(FileNotFoundError, sqlite3.Error):
+            if stat.S_ISREG((found := os.lstat(path)).st_mode) and is_database(path, found):
+                skip_numbers(path)
+                os.utime(path, ns=(found.st_atime_ns, found.st_mtime_ns))
 
 
 def skip_numbers(path: str) -> None:

@@ -62,7 +62,7 @@ class Store:
         need_room(copy, size + max(size, size_of(self.site.folders)))
         self._restore(snapshot, copy, paths)
         for folder, volume in volumes.items():
-            self._restic("restore", volume["id"], "--target", copy)
+            self._restore(volume["id"], copy, [volume["real"]])
             os.makedirs(os.path.dirname(copy + folder), exist_ok=True)
             os.rename(copy + volume["real"], copy + folder)
         for place, each in databases.items():

@@ -20,6 +20,7 @@ from relais.system.output import log, report
 from relais.system.paths import PROGRAMS
 from relais.system.patterns import matcher, patterns_in
 from relais.system.process import Failed, succeeds
+from relais.volume.bound import spare
 from relais.volume.disks import RESERVE
 from relais.volume.places import Volume
 from relais.volume.versions.history import History
@@ -73,6 +74,7 @@ class Versions:
         keeper = None
         try:
             with self.volume.lock("versions"), self.reporting(), self.snapshot() as keeper:
+                spare.refresh(self.volume.name, keeper.top)
                 keeper.run()
             if keeper.is_complete:
                 touch(seen := f"{self.volume.run}/versions-seen")
@@ -90,7 +92,7 @@ class Versions:
         is_due = was_failing or not is_within(HOUR_S, self.history.clock)
         try:
             if is_due:
-                self.history.expire(self.settings["keepDays"])
+                self.history.expire(self.settings["keepDays"], self.settings.get("keepDaysIn", {}))
             yield
         except OSError:
             if not was_failing:

@@ -6,7 +6,7 @@ import os
 import shutil
 import time
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import suppress
 
 from relais.system.files import read_json, write_file
@@ -48,13 +48,15 @@ class History:
                 else:
                     yield folder + entry.name
 
-    def expire(self, keep_days: int) -> None:
-        oldest, counts = self.advance_clock() - keep_days * 86400, Counter[str]()
+    def expire(self, keep_days: int, shorter: Mapping[str, int]) -> None:
+        """`shorter` has the days for some folders, by their paths from the top."""
+        now, counts = self.advance_clock(), Counter[str]()
         for at in reversed(self.times()):
             is_needed = False
-            for path in self.paths_at(at) if at >= oldest else ():
+            for path in self.paths_at(at) if at >= now - keep_days * 86400 else ():
                 counts[path] += 1
-                if counts[path] > MOST_VERSIONS:
+                days = next((days for top, days in shorter.items() if f"/{path}".startswith(f"{top}/")), keep_days)
+                if counts[path] > MOST_VERSIONS or at < now - days * 86400:
                     os.unlink(f"{self.folder_at(at)}/{path}")
                 else:
                     is_needed = True

@@ -23,12 +23,14 @@ class Keeper:
         """Nothing may change `top`. `is_excepted` gets paths that begin with a slash."""
         self.history, self.top, self.is_excepted, self.spare_bytes = history, top, is_excepted, spare_bytes
         self.kept, self.began, self.took_s = history.new_folder(), time.monotonic(), 0.0
+        self.copies_from = self.began
         self.failures: list[str] = []
         self.is_complete = True
 
     def run(self) -> None:
         """Raises Failed at its end. A folder that can't be read does not count as empty."""
         os.makedirs(self.history.present, 0o700, exist_ok=True)
+        self.copies_from = time.monotonic()
         waiting = [""]
         while waiting:
             folder = waiting.pop()
@@ -88,7 +90,7 @@ class Keeper:
         if stat.S_ISDIR(now.st_mode):
             os.mkdir(copy, 0o700)
             entries.give_rights(source, copy)
-        elif time.monotonic() > self.began + COPY_S:
+        elif time.monotonic() > self.copies_from + COPY_S:
             self.is_complete = False
         elif shutil.disk_usage(self.history.folder).free < now.st_size + self.spare_bytes:
             needed = (now.st_size + self.spare_bytes) / (1 << 30)

@@ -1,0 +1,50 @@
+"""Sends packets through the queue in which volume/hold.py holds them. Each function raises Failed.
+
+The rules are those of iptables, because not every kernel has the statement `queue` of nftables.
+"""
+
+from collections.abc import Iterable, Mapping, Sequence
+
+from relais.system.process import run
+
+# For each tool, the longest TCP packet without data. To hold these, too, would slow uploads down.
+HEADERS = {"iptables": 80, "ip6tables": 100}
+# For each tool, the chain and the matches of each rule, as iptables-save(8) prints them.
+Matches = Mapping[str, Sequence[str]]
+
+
+def of_bridge(bridge: str) -> Matches:
+    """That includes mail and webhooks. Containers talk to each other without it, because they share one fate."""
+    return {"iptables": [f"INPUT -i {bridge}", f"FORWARD -i {bridge} ! -o {bridge}"]}
+
+
+def of_addresses(addresses: Iterable[str]) -> Matches:
+    matches: dict[str, list[str]] = {}
+    for address in addresses:
+        tool, length = ("ip6tables", 128) if ":" in address else ("iptables", 32)
+        matches.setdefault(tool, []).extend(f"OUTPUT -s {address}/{length} -p {each}" for each in ("tcp", "udp"))
+    return matches
+
+
+def keep(queue: int, matches: Matches) -> None:
+    """Safe to repeat."""
+    chain = f"relais-volume-{queue}"
+    for tool, own in matches.items():
+        present = run(f"{tool}-save", "-t", "mangle")
+        missing = [f"-I {each} -j {chain}" for each in own if f"-A {each} -j {chain}\n" not in present]
+        if missing or f"-A {chain} -j NFQUEUE" not in present:
+            passes = f"-A {chain} -p tcp --tcp-flags FIN,PSH NONE -m length --length 0:{HEADERS[tool]} -j RETURN"
+            load(tool, [f":{chain} -", passes, f"-A {chain} -j NFQUEUE --queue-num {queue}", *missing])
+
+
+def end(queue: int) -> None:
+    chain = f"relais-volume-{queue}"
+    for tool in HEADERS:
+        lines = run(f"{tool}-save", "-t", "mangle", codes=(0, 1)).splitlines()
+        if any(line.startswith(f":{chain} ") for line in lines):
+            jumps = [f"-D{line[2:]}" for line in lines if line.endswith(f" -j {chain}")]
+            load(tool, [*jumps, f"-F {chain}", f"-X {chain}"])
+
+
+def load(tool: str, lines: Sequence[str]) -> None:
+    run(f"{tool}-restore", "--wait", "--noflush", stdin="\n".join(("*mangle", *lines, "COMMIT\n")))
