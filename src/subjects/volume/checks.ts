@@ -84,6 +84,9 @@ export const judgeNodes = (config: ClusterConfig, seen: readonly Seen[]): readon
   ...sameNumbers(config),
   ...seen.flatMap((node) => judgeNode(config, node, seen)),
   ...stacksOf(config).flatMap(({ name, place }) => judgeData(config, name, place, seen)),
+  ...volumesOf(config).flatMap(({ name, bound, place }) =>
+    bound?.some(({ isCopied }) => isCopied) ? noteOfFolders(config, name, place, seen) : [],
+  ),
   ...seen.flatMap((node) => leavesWithData(config, node)),
 ];
 
@@ -166,6 +169,15 @@ const moveNote = (config: ClusterConfig, name: string, place: Place, seen: reado
     place,
     message: `The files of ${name} move onto a mirrored volume, which takes ${gib(sizeOf(seen, name))} on each node. The apply has two rounds, and ${name} restarts in each. In the second one, its visitors wait about ${Math.ceil(1 + files / filesPerS)} s longer, and for the copy of files that change meanwhile.`,
     remedy: `The old folders stay until you delete them: docs/volumes.md#move-a-running-stack\nTo keep file replication and its losses, ${howToAccept(config.accept, `asynchronous-files:${name}`)}`,
+  });
+};
+
+const noteOfFolders = (config: ClusterConfig, name: string, place: Place, seen: readonly Seen[]): Diagnostic => {
+  const files = Math.max(...seen.map(({ text }) => numbersOf(text, `used ${name}`)[1] ?? 0));
+  return note('check/volume-move', {
+    place,
+    message: `The files of ${name} move onto a mirrored volume, which takes ${gib(sizeOf(seen, name))} on each node. The apply has two rounds. In the second one, its visitors wait about ${Math.ceil(2 + files / filesPerS)} s, and programs with open files there restart.`,
+    remedy: `See docs/volumes.md#move-running-sites\nTo keep file replication and its losses, ${howToAccept(config.accept, `asynchronous-files:${name}`)}`,
   });
 };
 
