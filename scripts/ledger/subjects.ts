@@ -73,6 +73,7 @@ const sources: Readonly<Record<string, readonly string[]>> = {
   'stories/a.': [...ofData, ...ofMoves, ...ofRestore, 'subjects/door', 'subjects/visitors', 'subjects/websites'],
   'stories/apparmor.': ['extras/lab/vm', 'subjects/compose/node'],
   'stories/volume.': [...ofMoves, ...ofRestore, 'subjects/volume', 'node/relais/volume', 'subjects/compose'],
+  'stories/folders.': [...ofFiles, ...ofMoves, ...ofRestore, 'subjects/volume', 'node/relais/volume'],
   'stories/onto-volume.': [...ofFiles, 'subjects/volume', 'subjects/compose'],
   'stories/b.': [...ofData, ...ofMoves, ...ofRestore, 'subjects/compose', 'subjects/visitors', 'subjects/websites'],
   'stories/c.': [...ofRestore, 'extras/single-server', 'extras/twin', 'extras/level', 'extras/release'],

@@ -242,7 +242,7 @@ const wordsByKind: Readonly<Record<string, (parts: ReturnType<typeof partsOf>) =
   'store-unmerged': ({ folder, file, host, said }) => ({
     severity: 'yellow',
     message: `${posix.join(folder, visible(file))} may lack the last entries from before a takeover. The whole store of ${host} is kept there as ${visible(posix.join(said, file))}.`,
-    remedy: `Read that copy, and repeat the missing entries in the application: docs/uploads.md#get-entries-back\nThen delete it. Type on ${host}: rm -r ${visible(quote(said))}`,
+    remedy: `Read that copy, and repeat the missing entries in the application: docs/file-replication.md#get-entries-back\nThen delete it. Type on ${host}: rm -r ${visible(quote(said))}`,
   }),
   'store-kept': ({ folder, folders, host }) => ({
     severity: 'note',

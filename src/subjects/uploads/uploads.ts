@@ -78,7 +78,7 @@ const standalone: Standalone = {
 
 export const uploads: Subject = {
   name: 'uploads',
-  title: '[`sync:`](uploads.md)',
+  title: '[file replication](file-replication.md)',
   kinds: [copiedFoldersKind],
   runners: { 'device-ids': handDeviceIds },
   rules: [syncedOnce, pathsHaveEffect],
