@@ -22,6 +22,7 @@ const seconds = 180;
 const more = `    valkey: yes
     sync: [/var/www/data]
     jobs: { report: { at: "03:00", run: /bin/true, site: php.test } }
+accept: [asynchronous-files:web]
 `;
 
 /** @param program default: this version */

@@ -92,6 +92,7 @@ nodes: { ${nodes.map((name) => `${name}: ${hostOfLab(lab, name).address}`).join(
 arbiter: ${hostOfLab(lab, arbiter).address}
 fencing: none
 failover: patient
+accept: [asynchronous-files:web]
 services:
   web:
     address: ${site.ip}/24

@@ -49,11 +49,16 @@ const withRelais = (
   const { field, phpPackage, pages, makeTable, findLost, processes, packages } = databases[name];
   return {
     ...{ name, findLost, processes, packages, faults: usualFaults },
-    configured: `database: ${name}, tls and sync, an arbiter, fencing: none, failover: balanced; applied by relais apply`,
+    configured: `database: ${name}, tls and sync with file replication, an arbiter, fencing: none, failover: balanced; applied by relais apply`,
     install: async (lab, { ip, serverName }, folder) => {
       const apache = `{ packages: [${phpPackage}], sites: { ${serverName}: { root: ./site, php: yes, user: www-data } } }`;
       const web = `address: ${ip}/24, tls: { issuer: own, redirect: no }, database: ${field}, sync: [/var/www/uploads], apache: ${apache}`;
-      await applyFile(lab, folder, pages, `fencing: ${await fencing(lab, folder)}\nservices:\n  web: { ${web} }\n`);
+      await applyFile(
+        lab,
+        folder,
+        pages,
+        `fencing: ${await fencing(lab, folder)}\naccept: [asynchronous-files:web]\nservices:\n  web: { ${web} }\n`,
+      );
       await onAll(lab, () => `${state} | grep -q '"serving": *true' || exit 0\n${makeTable}`);
     },
     isWhole: `${areJoined(2)} && ${state} | grep -Eq '${isHealthy}' && ${hasVotes} && ${isApacheReady}`,

@@ -10,7 +10,7 @@ failover: balanced
 services:
   web:
     address: 192.168.78.139/24
-    sync: [/var/www/guestbook] # what the program writes: pictures as files, guestbook.db as snapshots
+    sync: [/var/www/guestbook] # what the program writes: pictures, and guestbook.db
     apache: # or nginx: the same fields
       packages: [php-sqlite3]
       sites:

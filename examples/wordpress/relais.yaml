@@ -19,4 +19,4 @@ services:
         blog.test:
           root: ./wordpress
           php: yes
-          writable: yes # uploads, plugins, themes and updates: replicated to the other machine
+          writable: yes # uploads, plugins, themes and updates: mirrored to the other machine

@@ -115,6 +115,7 @@ arbiter: ${address(arbiter)}
 fencing:${fencing === 'none' ? ' none' : nodes.map((name) => `\n  ${name}: ${device(name)}`).join('')}
 failover: balanced
 notify: [{ command: /bin/true }]
+accept: [asynchronous-files:web]
 services:
   web:
     address: ${lab.services[0]?.address}

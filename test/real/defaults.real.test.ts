@@ -94,6 +94,7 @@ arbiter: ${address(2)}
 fencing: none
 failover: patient
 notify: [{ command: /usr/local/bin/tell }]
+accept: [asynchronous-files:web]
 services:
   web:
     address: ${ip()}/24

@@ -25,7 +25,7 @@ const tried = examplesWithData
   .flatMap((example) => releases.map((debian) => [example.name, debian, example] as const));
 
 describe.skipIf(impossible !== undefined).each(tried)('examples/%s on Debian %s', (name, debian, example) => {
-  const { lab } = labForTests({ name, debian, nodes, hosts: example.hosts });
+  const { lab } = labForTests({ name, debian, nodes, hosts: example.hosts, volumes: true });
   const folder = mkdtempSync(path.join(tmpdir(), `relais-${name}-`));
   const { run, relais, readAll, serving, on } = adminOf(lab, () => folder);
   const place = { ip: `${network}.139`, site: example.site };

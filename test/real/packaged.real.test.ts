@@ -74,7 +74,7 @@ describe.skipIf(impossible !== undefined).each(cases)('programs on Debian $debia
     { name: 'web2', addresses: [`${network}.134`] },
     { name: 'arbiter', addresses: [`${network}.140`] },
   ];
-  const { lab } = labForTests({ name: 'packaged', debian, nodes, hosts: 'mariadb' });
+  const { lab } = labForTests({ name: 'packaged', debian, nodes, hosts: 'mariadb', volumes: true });
   const people = visitors.map((visitor) => ({
     visitor,
     ask: openBrowser(ip, visitor.site, scheme),

@@ -57,6 +57,7 @@ arbiter: ${addressOf('arbiter')}
 fencing: none
 failover: patient
 backups: arbiter
+accept: [asynchronous-files:web]
 services:
   web:
     address: ${site().ip}/24

@@ -146,6 +146,7 @@ arbiter: ${network}.13
 fencing: none
 failover: patient
 backups: { to: "${hasNewArbiter ? store : 'arbiter'}", also: [/srv/invoices] }
+accept: [asynchronous-files:web]
 services:
   web:
     address: ${oldIp}/24

@@ -66,6 +66,7 @@ arbiter: ${address(2)}
 fencing: none
 failover: patient
 backups: none
+accept: [asynchronous-files:web]
 services:
   web:
     address: ${ip()}/24

@@ -39,6 +39,8 @@ export const siteWithData = (
     `arbiter: ${addressOf(arbiter)}`,
     'fencing: none',
     'failover: balanced',
+    // The stories ci and folders have a mirrored volume.
+    'accept: [asynchronous-files:web]',
     ...top,
     'services:',
     '  web:',

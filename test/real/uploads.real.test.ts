@@ -32,7 +32,8 @@ describe.skipIf(impossible !== undefined)('the entries of a guestbook', () => {
     { name: 'web1', addresses: [`${network}.133`] },
     { name: 'web2', addresses: [`${network}.134`] },
   ];
-  const { lab } = labForTests({ name: 'uploads', nodes, hosts: 'uploads' });
+  const arbiter = { name: 'arbiter', addresses: [`${network}.140`] };
+  const { lab } = labForTests({ name: 'uploads', nodes: [...nodes, arbiter], hosts: 'uploads', volumes: true });
   const { relais, status, serving } = adminOf(lab, () => folder);
   const accepted: string[] = [];
 

@@ -67,7 +67,7 @@ const sumOfEntries = "mariadb blog -NBe 'SELECT COUNT(*), SUM(CRC32(post_content
 
 describe.skipIf(impossible !== undefined)('a WordPress of one machine gets a second one', () => {
   const nodes = ['web1', 'web2'] as const;
-  const { lab } = labForTests({ name: 'taken-over', nodes: [...nodes, 'arbiter'], hosts: 'furnished' });
+  const { lab } = labForTests({ name: 'taken-over', nodes: [...nodes, 'arbiter'], hosts: 'furnished', volumes: true });
   const site = 'blog.test';
   const entries: Entry[] = [];
   const addressOf = (host: string): string => hostOfLab(lab(), host).address;

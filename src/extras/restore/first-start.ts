@@ -42,7 +42,10 @@ export const acceptRisks = (file: Document): readonly string[] => {
   const late = (config.nodes.length > 1 && whyNoMirror(config) !== undefined ? stacks : [])
     .filter(({ server }) => Object.values(server?.compose?.volumes ?? {}).includes('sync'))
     .map(({ name }) => `asynchronous-files:${name}`);
-  const added = [...split, ...late].filter((word) => !config.accept?.includes(word));
+  const ofServices = unacceptedRisks(config).flatMap(({ name }) =>
+    name?.startsWith('asynchronous-files:') ? name : [],
+  );
+  const added = [...new Set([...split, ...ofServices, ...late])].filter((word) => !config.accept?.includes(word));
   if (added.length > 0) set(file, ['accept'], [...(config.accept ?? []), ...added]);
   return added.map((word) =>
     word === 'split-brain'

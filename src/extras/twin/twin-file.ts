@@ -84,7 +84,7 @@ export const twinFile = (server: RunningServer, findings: readonly Diagnostic[],
           `arbiter: ${withLogin(arbiter, { user: second?.ssh?.user })}`,
           'the third vote: decides which machine continues when the two lose their connection',
         ),
-    ...(arbiter === undefined ? [acceptComment(stacks)] : []),
+    ...(arbiter === undefined ? [acceptComment(stacks, movedFolders(server))] : []),
     line(0, 'fencing: none', 'no machine can switch off another one that hangs: docs/safety.md'),
     notifyLine(wishes.notify),
     ...backupsLines(server, arbiter),
@@ -113,11 +113,15 @@ export const twinFile = (server: RunningServer, findings: readonly Diagnostic[],
   return { text, beside: [...[...confs].map(([{ conf }, name]) => ({ name, content: conf })), ...folders] };
 };
 
-/** Without an arbiter, a stack has no mirrored volume. */
-const acceptComment = (stacks: readonly FetchedStack[]): string => {
-  const words = stacks.filter(({ lines }) => lines.isCopied).map(({ name }) => `, asynchronous-files:${name}`);
+/** Without an arbiter, there is no mirrored volume. */
+const acceptComment = (stacks: readonly FetchedStack[], { synced }: MovedFolders): string => {
+  const names = [
+    ...(synced.length > 0 ? [webService] : []),
+    ...stacks.flatMap((each) => (each.lines.isCopied ? each.name : [])),
+  ];
+  const words = names.map((name) => `, asynchronous-files:${name}`);
   if (words.length === 0) return splitBrainComment;
-  return `${splitBrainComment.replace(']', `${words.join('')}]`)}. A failover also lacks the newest files of a stack`;
+  return `${splitBrainComment.replace(']', `${words.join('')}]`)}. A failover also lacks the newest files`;
 };
 
 /** Marks the file, so that a later run continues with it. */

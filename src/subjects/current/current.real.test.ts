@@ -121,6 +121,7 @@ describe.skipIf(impossible !== undefined)('a node that is behind', { timeout: 60
 nodes: { one: ${addressOf('one')}, two: ${addressOf('two')} }
 arbiter: ${addressOf('arbiter')}
 fencing: none
+accept: [asynchronous-files:web]
 services:
   web:
     address: ${ip()}/24

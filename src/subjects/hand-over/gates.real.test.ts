@@ -88,7 +88,7 @@ describe.skipIf(impossible !== undefined).each(servers)('the gates of $server', 
       'relais.yaml': `cluster: gates
 nodes: { one: ${addressOf('one')}, two: ${addressOf('two')} }
 fencing: none
-accept: [split-brain]
+accept: [split-brain, asynchronous-files:web]
 backups: none
 failover: patient
 services:

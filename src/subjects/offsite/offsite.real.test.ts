@@ -78,6 +78,7 @@ nodes: { one: ${one}, two: ${two} }
 arbiter: ${arbiter}
 fencing: none
 notify: [{ command: /usr/local/bin/tell }]
+accept: [asynchronous-files:web]
 services:
   web:
     address: ${site().ip}/24

@@ -52,6 +52,7 @@ describe.skipIf(impossible !== undefined)('an unprotected store', () => {
 nodes: { one: ${one?.address}, two: ${two?.address} }
 arbiter: ${arbiter?.address}
 fencing: none
+accept: [asynchronous-files:web]
 services:
   web:
     address: ${one?.address.replace(/\d+$/, '100')}/24

@@ -52,7 +52,7 @@ describe.skipIf(impossible !== undefined)('folders that programs write into', ()
       `cluster: copied
 nodes: { one: ${one?.address}, two: ${two?.address} }
 fencing: none
-accept: [split-brain]
+accept: [split-brain, asynchronous-files:web]
 backups: none
 services:
   web:

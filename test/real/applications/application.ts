@@ -1,7 +1,7 @@
 /** What the story needs to know of an application, and the probes that follow from it. All scripts are for `sh -e`. */
 import type { Scene } from '../../stories/scene.ts';
 import { inCopy } from '../../support/probes/mirrored.ts';
-import { copiedWithinMs, linesOn, makeText, type Probe, textValue } from '../../support/probes/probe.ts';
+import { linesOn, makeText, type Probe, textValue } from '../../support/probes/probe.ts';
 import { ask } from '../../support/probes/request.ts';
 import type { WorkProbe } from '../../support/probes/work/work-probe.ts';
 
@@ -41,21 +41,18 @@ interface Scripts {
   /** Runs on a node, in an empty folder. Prints KEY:VALUE for each item. */
   readonly list: string;
   readonly isAppendOnly?: true;
-  /** It is on a mirrored volume, so a power cut may cost nothing. */
-  readonly stack?: string;
+  /** The stack or the service whose volume has its data. `list` finds that in `$copy`. */
+  readonly volume: string;
 }
 
-const onNode = (script: string, stack: string | undefined): string =>
-  stack === undefined ? `${inEmptyFolder}\n${script}` : inCopy(`${inEmptyFolder}\n${script}`, stack);
-
-export const probeOf = ({ name, write, list, isAppendOnly, stack }: Scripts): Probe => {
+export const probeOf = ({ name, write, list, isAppendOnly, volume }: Scripts): Probe => {
   const script = `${inWorkingCopy}\n${write}\necho "$node" >"$top.node"`;
   const probe: Probe = {
     name,
     isAppendOnly,
     pages: {},
     packages: [],
-    mayLoseMs: stack === undefined ? copiedWithinMs : 0,
+    mayLoseMs: 0,
     make: makeText,
     runClient: async (site, act, { key, value }) => {
       // Clients do not say which node has answered them, so nginx is asked.
@@ -68,7 +65,7 @@ export const probeOf = ({ name, write, list, isAppendOnly, stack }: Scripts): Pr
       );
     },
     read: async (lab, node) =>
-      (await linesOn(lab, node, onNode(list, stack))).map((line) => {
+      (await linesOn(lab, node, inCopy(`${inEmptyFolder}\n${list}`, volume))).map((line) => {
         const [key = '', text = ''] = line.trim().split(':');
         return { key, ...textValue(text) };
       }),

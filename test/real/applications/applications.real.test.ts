@@ -102,7 +102,7 @@ const expectAllOn = async (scene: Scene, node: string): Promise<void> => {
   for (const address of scene.addresses) expect(await holdersOf(scene, address), address).toEqual([node]);
 };
 
-/** Each application has to accept writes again before the lost node returns. The stacks have to have all they acknowledged by then. */
+/** Each application has to accept writes again before the lost node returns. Each has to have all it acknowledged by then. */
 const powerCut = (last: Application, at: number): StoryEvent => ({
   name: `power cut ${at + 1}`,
   happen: async (scene) => {
@@ -110,7 +110,11 @@ const powerCut = (last: Application, at: number): StoryEvent => ({
     await expectAllOn(scene, active);
     await scene.fail([active], () => whileAllWrite(scene, last, () => scene.inLab('power', 'off', active)));
     await scene.untilStored(1);
-    await expectDataOn(scene, spare, [...gitea.probes, ...verdaccio.probes]);
+    await expectDataOn(
+      scene,
+      spare,
+      applications.flatMap(({ probes }) => probes),
+    );
     await scene.powerOn(active);
   },
 });

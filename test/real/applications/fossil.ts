@@ -15,7 +15,8 @@ cd files; if [ $act = delete ]; then rm $key; else echo $value >$key; fi
 fossil addremove >/dev/null; fossil commit --hash --nosync --no-prompt -m "$act $key" >/dev/null
 fossil push >../output 2>&1 && ! grep -qi error ../output && [ "$(fossil sql 'SELECT count(*) FROM unsent')" = 0 ] ||
   { cat ../output; exit 1; }`,
-  list: `cp ${folder}/notes.fossil* .; HOME=$PWD fossil tarball trunk all.tgz --name all -R notes.fossil
+  volume: 'web',
+  list: `cp $copy${folder}/notes.fossil* .; HOME=$PWD fossil tarball trunk all.tgz --name all -R notes.fossil
 tar -xf all.tgz; cd all; grep -H . *`,
 });
 

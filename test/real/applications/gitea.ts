@@ -31,7 +31,7 @@ volumes: { data: }
 `;
 
 const pushes = probeOf({
-  stack,
+  volume: stack,
   name: 'gitea-pushes',
   write: `[ -d .git ] || git clone -q ${url}/ann/notes.git .
 if [ $act = delete ]; then rm $key; else echo $value >$key; fi
@@ -40,7 +40,7 @@ git add -A; git -c user.name=Ann -c user.email=ann@git.test commit -qm "$act $ke
 });
 
 const issues = probeOf({
-  stack,
+  volume: stack,
   name: 'gitea-issues',
   isAppendOnly: true,
   write: `${api}/repos/ann/notes/issues -d title=$key -d body=$value`,
@@ -65,7 +65,7 @@ ${api}/repos/ann/notes/issues -d title=aardvark`;
   },
   probes: [pushes, issues],
   folder,
-  stack,
+  volume: stack,
   // The doctor exits with 0 after a failed check.
   check: `git --git-dir ${repository} fsck --full --no-dangling
 git --git-dir ${repository} for-each-ref --format '%(refname)' | { ! grep -vx refs/heads/main; }

@@ -17,7 +17,8 @@ const events = probeOf({
   DTSTART:20270101T090000Z SUMMARY:$value END:VEVENT END:VCALENDAR >event
 if [ $act = delete ]; then verb=delete; else verb='put event'; fi
 ${cadaver('$verb $key.ics')}`,
-  list: `cd ${folder}/collection-root/ann/work; grep -H ^SUMMARY: * | sed 's/.ics:SUMMARY//'; grep -L ^END:VCALENDAR * || :`,
+  volume: 'web',
+  list: `cd $copy${folder}/collection-root/ann/work; grep -H ^SUMMARY: * | sed 's/.ics:SUMMARY//'; grep -L ^END:VCALENDAR * || :`,
 });
 
 export const radicale: Application = {

@@ -12,7 +12,8 @@ const commits = probeOf({
   name: 'subversion',
   write: `echo $value >value; if [ $act = delete ]; then verb=rm; else verb='put value'; fi
 svnmucc --non-interactive -u ann -p ${password} -m "$act $key" $verb ${url}/$key`,
-  list: `svn export -q file://${folder} all; cd all; grep -H . *`,
+  volume: 'svn',
+  list: `svn export -q file://$copy${folder} all; cd all; grep -H . *`,
 });
 
 export const subversion: Application = {

@@ -33,7 +33,7 @@ const printVersions = (text: string): string =>
   `python3 -c 'import json; [print(${text}) for name, one in json.load(open("package.json"))["versions"].items()]'`;
 
 const versions = probeOf({
-  stack,
+  volume: stack,
   name: 'verdaccio',
   isAppendOnly: true,
   write: `printf '{"name": "notes", "version": "1.0.%s", "description": "%s"}' $key $value >package.json
@@ -52,7 +52,7 @@ export const verdaccio: Application = {
   setUp: ({ admin }) => admin.on('client', addUser),
   probes: [versions],
   folder,
-  stack,
+  volume: stack,
   // It has no check of its own. This is the one that npm makes of each download.
   check: `cd storage/notes; ${printVersions('one["dist"]["shasum"] + "  notes-" + name + ".tgz"')} | sha1sum --quiet -c`,
   fetch: `${npm} pack --registry http://npm.test/ --cache cache notes`,

@@ -28,6 +28,7 @@ nodes: { web1: ${web1}, web2: ${web2} }
 arbiter: ${arbiter}
 fencing: none
 backups: arbiter
+accept: [asynchronous-files:web]
 services:
   web:
     address: ${addresses[0]}/24

@@ -166,6 +166,7 @@ nodes: { web1: ${network.web1}, web2: ${network.web2} }
 arbiter: ${network.arbiter}
 fencing: none
 failover: patient
+accept: [asynchronous-files:web]
 services:
   web:
     address: ${places === 'two-places' ? '{ name: at.shop.test }' : `${network.addresses[0]}/24`}

@@ -120,6 +120,7 @@ describe.skipIf(impossible !== undefined).each(cases)('relais leaves a site with
 nodes: { one: ${addressOf('one')}, two: ${addressOf('two')} }
 arbiter: ${addressOf('arbiter')}
 fencing: none
+accept: [asynchronous-files:web]
 services:
   web:
     address: ${ip}/24

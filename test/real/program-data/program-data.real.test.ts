@@ -57,7 +57,7 @@ describe.skipIf(impossible !== undefined)('a site whose program writes into its 
       `cluster: blog
 nodes: { one: ${first?.address}, two: ${second?.address} }
 fencing: none
-accept: [split-brain]
+accept: [split-brain, asynchronous-files:web]
 backups: none
 failover: { token: 1s, budget: 60s }
 services:

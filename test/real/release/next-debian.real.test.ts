@@ -42,7 +42,8 @@ const cases = [
     engine: 'mariadb',
     example: 'wordpress',
     sites: [rowsIn('mariadb'), ...stores],
-    services: (ip: string, sites: string, second: string) => `services:
+    services: (ip: string, sites: string, second: string) => `accept: [asynchronous-files:web]
+services:
   web:
     address: ${ip}/24
     database: { engine: mariadb, names: [wordpress] }

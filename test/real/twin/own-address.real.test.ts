@@ -80,7 +80,7 @@ describe.skipIf(impossible !== undefined)('a running server gives its address to
 
   it('in relais twin', async () => {
     await whileVisited('twin', () => relais('twin', 'old-shop', 'new-shop', '--own-address', own, '--yes'));
-    appendFileSync(path.join(folder, 'relais.yaml'), 'accept: [split-brain]\nbackups: none\n');
+    appendFileSync(path.join(folder, 'relais.yaml'), 'accept: [split-brain, asynchronous-files:web]\nbackups: none\n');
     expect(await addresses('old-shop')).toBe(`${address}/32 ${own}/24`);
     expect(await on('old-shop', 'ip route get 192.0.2.1')).toContain(` src ${own} `);
   });

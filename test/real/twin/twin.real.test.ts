@@ -52,6 +52,7 @@ describe.skipIf(impossible !== undefined).each(tried)('a running server: $name',
   const servers = [own.ip, `${network}.12`] as const;
   const { lab } = labForTests({
     name: `twin-${name}`,
+    volumes: true,
     nodes: machines.map((host, at) => ({ name: host, addresses: [`${network}.${11 + at}`] })),
   });
   const folder = mkdtempSync(path.join(tmpdir(), 'relais-twin-'));
@@ -139,7 +140,7 @@ describe.skipIf(impossible !== undefined).each(tried)('a running server: $name',
     await visitedWhile([own, own], 'twin', ...servers);
     const written = path.join(folder, 'relais.yaml');
     if (!/^arbiter:/m.test(readFileSync(written, 'utf8')))
-      appendFileSync(written, 'accept: [split-brain]\nbackups: none\n');
+      appendFileSync(written, 'accept: [split-brain, asynchronous-files:web]\nbackups: none\n');
     await visitedWhile([own, own], 'apply');
     const file = readFileSync(path.join(folder, 'relais.yaml'), 'utf8');
     process.stderr.write(file);

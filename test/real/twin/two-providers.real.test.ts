@@ -32,6 +32,7 @@ postmap hash:/etc/postfix/sasl_passwd`;
 describe.skipIf(impossible !== undefined)('machines of two providers', () => {
   const { lab } = labForTests({
     name: 'providers',
+    volumes: true,
     nodes: Object.entries(hosts).map(([name, address]) => ({ name, addresses: [address] })),
     hosts: 'mariadb-and-all',
   });

@@ -24,7 +24,7 @@ const site: Site = {
 nodes: { web1: ${web1}, web2: ${web2} }
 arbiter: ${arbiter}
 fencing: none
-services: { web: { address: nodes } }
+services: { web: { address: nodes, sync: [/srv/files] } } # so that the hosts get DRBD
 `,
   }),
 };

@@ -30,6 +30,7 @@ failover: balanced
 backups: arbiter
 metrics: textfile
 notify: [{ webhook: "${noticesUrl(gateway)}" }]
+accept: [asynchronous-files:web]
 services:
   web:
     address: { name: at.${siteName} }

@@ -88,7 +88,7 @@ fencing:
   web1: { ipmi: ${bmcs[0]}, username: ha, password: { file: ./bmc-password }, cipher: 3 }
   web2: { ipmi: ${bmcs[1]}, username: ha, password: { file: ./bmc-password }, cipher: 3 }
 failover: balanced
-accept: [asynchronous-files:app, asynchronous-files:album]
+accept: [asynchronous-files:app, asynchronous-files:album, asynchronous-files:web]
 backups: arbiter
 notify: [{ webhook: "${noticesUrl(gateway)}" }]
 services:

@@ -28,7 +28,7 @@ export const siteC: Site = {
 nodes: { web1: ${web1}, web2: ${web2} }
 arbiter: ${arbiter}
 fencing: none
-services: { web: { address: ${addresses[0]}/24 } }
+services: { web: { address: ${addresses[0]}/24, sync: [/srv/files] } } # so that the hosts get DRBD
 `,
   }),
 };

@@ -47,6 +47,7 @@ nodes: { web1: ${web1}, web2: ${web2} }
 arbiter: ${arbiter}
 fencing: ${fencing}
 failover: patient
+accept: [asynchronous-files:web]
 services:
   web:
     address: ${addresses[0]}/24

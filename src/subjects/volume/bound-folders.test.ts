@@ -1,0 +1,124 @@
+/** Which folders of a service are on its volume, and how an apply gets them there and back. */
+import { describe, expect, it } from 'vitest';
+import { unacceptedRisks } from '../../actions/unaccepted-risks.ts';
+import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { boundFoldersOf } from '../../config/mirrored-folders.ts';
+import { readConfig } from '../../config/read-config.ts';
+import type { Observed } from '../../plan/observed.ts';
+import type { Compared } from '../compared.ts';
+import { marksOf } from '../current/marks.ts';
+import { planParts } from '../hand-over/parts.ts';
+import { inventoryOf } from '../subject-list.ts';
+import { boundChanges } from './bound-folders.ts';
+import { judgeNodes } from './checks.ts';
+import { firstRound } from './onto-volume.ts';
+
+const [uploads, live] = ['/var/www/uploads', '/srv/relais/blog.test/live'];
+const twoNodes = 'nodes: { web1: 192.0.2.1, web2: 192.0.2.2 }';
+const usual = `${twoNodes}\narbiter: 192.0.2.3`;
+const accepted = `${usual}\naccept: [asynchronous-files:web]`;
+
+const configOf = (top = usual): ClusterConfig => {
+  const text = `cluster: shop
+${top}
+fencing: none
+backups: none
+services:
+  web:
+    address: 192.0.2.10/24
+    sync: [{ folder: ${uploads}, site: blog.test, except: [cache] }]
+    nginx: { sites: { blog.test: { root: ./blog, php: yes, writable: yes }, static.test: { root: ./static } } }
+`;
+  const { config, diagnostics } = readConfig(text, 'relais.yaml');
+  if (config === undefined) throw new Error(diagnostics.map(({ message }) => message).join('\n'));
+  return config;
+};
+
+const placesOf = ({ services: [web] }: ClusterConfig) => ({ volume: boundFoldersOf(web ?? {}), syncthing: web?.sync });
+
+describe('the folders of a service', () => {
+  it.each([
+    ['two nodes and an arbiter', usual, 'volume', []],
+    ['the word under accept:', accepted, 'syncthing', []],
+    ['no arbiter', `${twoNodes}\naccept: [split-brain]`, 'syncthing', ['asynchronous-files:web']],
+    ['three nodes', twoNodes.replace(' }', ', web3: 192.0.2.3 }'), 'syncthing', ['asynchronous-files:web']],
+    ['one node', 'nodes: { web1: 192.0.2.1 }', 'syncthing', []],
+  ])('with %s', (_, top, place, risks) => {
+    const config = configOf(top);
+    expect(placesOf(config)).toEqual({ volume: [], syncthing: [], [place]: [uploads, live] });
+    expect(unacceptedRisks(config).map(({ name }) => name)).toEqual(risks);
+  });
+
+  it('keep the sites with programs from answering while they are missing', () => {
+    const [web] = configOf().services;
+    expect(web?.server?.sites.map((site) => marksOf(web, site))).toEqual([['files', 'volume-web'], []]);
+  });
+
+  it('are backed up from their volume', () => {
+    expect(inventoryOf(configOf()).data).toEqual(
+      expect.arrayContaining([
+        expect.objectContaining({ path: uploads, kind: 'mirrored', volume: 'web', except: ['cache'] }),
+      ]),
+    );
+  });
+});
+
+const confirmed = { elements: { [`volume web ${uploads}`]: '', [`volume web ${live}`]: '' } };
+
+/** @param answer `volume`, `syncthing`, or `none` and a digest */
+const nodeWith = (answer: string, applied?: object) => {
+  const [dataIn, files] = answer.split(' ');
+  const elements = [uploads, live].map(
+    (folder) =>
+      [`volume web ${folder}`, { kind: 'volume', name: 'web', isBound: true, folder, dataIn, files }] as const,
+  );
+  return { elements: new Map(elements), applied };
+};
+
+const observe = (...nodes: readonly object[]): Observed =>
+  new Map(nodes.map((node, at) => [`web${at + 1}`, node])) as unknown as Observed;
+
+const wavesOf = (config: ClusterConfig, observed: Observed): readonly string[] => {
+  const actual = new Map([...observed].map(([node, { elements }]) => [node, elements]));
+  const appliedOn = (node: string) => observed.get(node)?.applied;
+  const changes = boundChanges({ config, actual, desired: new Map(), appliedOn } as unknown as Compared);
+  return [...new Set(changes.flatMap(({ steps }) => steps.map(({ wave }) => wave)))];
+};
+
+describe('an apply', () => {
+  const mounts = ['maintenance-off', 'fetch'];
+
+  it.each([
+    ['the same files on both nodes', ['none a', 'none a'], undefined, 'volume', mounts],
+    ['different files', ['none a', 'none b'], undefined, 'syncthing', mounts],
+    ['Syncthing', ['syncthing', 'syncthing'], undefined, 'syncthing', mounts],
+    ['a confirmed first round', ['syncthing', 'syncthing'], confirmed, 'volume', ['move-data', 'stage', ...mounts]],
+    ['a node that has missed the move', ['volume', 'syncthing'], confirmed, 'volume', []],
+    ['a replaced node', ['volume', 'none b'], confirmed, 'volume', []],
+  ])('with %s', (_, answers, applied, place, waves) => {
+    const observed = observe(...answers.map((answer) => nodeWith(answer, applied)));
+    const config = firstRound(configOf(), observed) ?? configOf();
+    expect(placesOf(config)).toEqual({ volume: [], syncthing: [], [place]: [uploads, live] });
+    expect(wavesOf(config, observed)).toEqual(waves);
+    expect(firstRound(config, observed)).toBeUndefined();
+  });
+
+  it('lets the volume say which folders have moved, before Syncthing puts databases in place', () => {
+    const first = firstRound(configOf(), observe(nodeWith('syncthing'))) ?? configOf();
+    const parts = first.services.flatMap((service) => planParts(service, inventoryOf(first).parts));
+    expect(parts.find(({ name }) => name === 'files')?.needs).toEqual(['volume']);
+  });
+
+  it('gives the folders back before Syncthing gets them', () => {
+    const first = firstRound(configOf(accepted), observe(nodeWith('volume', confirmed)));
+    expect(first && placesOf(first)).toEqual({ volume: [], syncthing: [] });
+  });
+
+  it.each([
+    ['serves', []],
+    ['copies', ['check/volume-data-left']],
+  ])('removes the other node only if this one has the volume: %s', (word, codes) => {
+    const seen = [{ host: 'web1', text: `free 1\n${word} web\npeer web web2\nend\n` }];
+    expect(judgeNodes(configOf('nodes: { web1: 192.0.2.1 }'), seen).map(({ code }) => code)).toEqual(codes);
+  });
+});
