@@ -15,7 +15,7 @@ const documents = [
 const usual = `cluster: cluster-ha
 nodes: { NODES }
 fencing: none
-accept: [split-brain]
+accept: [split-brain, asynchronous-files:web]
 backups: none
 services: { web: { address: 192.0.2.50/24 } }`.split('\n');
 

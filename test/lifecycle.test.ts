@@ -108,7 +108,9 @@ describe.each(configs)('the inventory of %s', (_, config) => {
   it('has every folder that an apply fills or copies, so that the backups have it', () => {
     const filled = elementsOf(config).flatMap((element) => {
       if (element.kind === 'tree') return element.link;
-      return element.kind === 'copied-folders' ? element.folders.map((folder) => folder.path) : [];
+      return element.kind === 'copied-folders' || element.kind === 'bound-folders'
+        ? element.folders.map((folder) => folder.path)
+        : [];
     });
     const saved = data.flatMap((each) => (each.kind === 'rows' ? [] : `${each.path}/`));
     expect(filled).not.toEqual([]);

@@ -15,7 +15,8 @@ const fileWith = (service: string, top = `${two}\nfencing: none`): string =>
 const faultsOf = (text: string) => {
   const { config, diagnostics } = readConfig(text, 'relais.yaml');
   assert(config, JSON.stringify(diagnostics));
-  return riskFaults(config);
+  // src/subjects/volume/ tests this one.
+  return riskFaults(config).filter(({ code }) => code !== 'risk/asynchronous-files');
 };
 const sync = 'sync: [/srv/uploads]';
 
@@ -61,13 +62,14 @@ test('check and plan refuse the file with its line until it has that of the reme
     (await checkCluster(file, { hosts: 'leave alone' }, context)).diagnostics.filter(
       ({ severity }) => severity === 'error',
     );
-  writeFileSync(file, fileWith(sync));
+  const valkey = fileWith('valkey: yes');
+  writeFileSync(file, valkey);
   const found = await errors();
   expect(found).toMatchObject([{ code: 'risk/split-brain', place: { line: 7 } }]);
   const { config } = await readConfigFile(file, context);
   assert(config);
   expect((await planChanges(config, {}, context)).diagnostics).toEqual(found);
-  writeFileSync(file, `${fileWith(sync)}${/accept: .*$/.exec(found[0]?.remedy ?? '')}\n`);
+  writeFileSync(file, `${valkey}${/accept: .*$/.exec(found[0]?.remedy ?? '')}\n`);
   expect(await errors()).toEqual([]);
 });
 

@@ -83,7 +83,10 @@ describe('printNewFile', () => {
     const read = (parts: NewFile) => readConfig(printNewFile(parts), 'relais.yaml');
     const whole = read({ ...two, ...site, arbiter, database: { engine: 'mariadb' } });
     expect(whole.diagnostics.filter(isFault)).toEqual([]);
-    expect(whole.config?.services[0]).toMatchObject({ databases: [{ engine: 'mariadb' }], sync: ['/var/www/blog'] });
+    expect(whole.config?.services[0]).toMatchObject({
+      databases: [{ engine: 'mariadb' }],
+      mirrored: [{ bound: [{ path: '/var/www/blog' }] }],
+    });
     const without = read({ ...two, ...site, database: { engine: 'mariadb' } });
     expect(without.diagnostics.filter(isFault)).toEqual([]);
     expect(without.config?.services[0]?.databases).toBeUndefined();

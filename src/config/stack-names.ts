@@ -1,4 +1,4 @@
-/** The names that a stack has on the nodes. */
+/** The names that a stack and a volume have on the nodes. */
 
 import { createHash } from 'node:crypto';
 
@@ -7,6 +7,8 @@ interface Named {
 }
 
 export const stackProgram = '/usr/local/lib/relais/stack';
+
+export const volumeProgram = '/usr/local/lib/relais/volume';
 
 export const stackUnit = (service: string): string => `compose-${service}.service`;
 

@@ -154,7 +154,7 @@ const watchPage = async (
   };
 };
 
-/** A move closes a connection that is not used for 3 s, which may happen while a request waits: src/node/relais/address/hold.py. */
+/** A move closes a connection that is not used for 3 s, which may happen while a request waits: src/node/relais/system/held_visitors.py. */
 const longestPauseMs = 1000;
 
 /** Browsers and programs send their next request over the same connection, which a move could cut. Returns what ends it. */

@@ -112,6 +112,7 @@ describe('relais leave', () => {
       ['one/address'],
       ['one/cluster'],
       ['one/database'],
+      ['one/volumes'],
       ['one/configuration'],
       ['two/remove', 'arbiter/remove'],
       ['one/remove'],
@@ -172,12 +173,12 @@ it('says what stays, what ends, and what visitors notice', () => {
       192.0.2.20/24 on eth0, set at boot by ifupdown (/etc/network/interfaces)
       Apache, started by systemd at boot, with shop.example.org
       the user site_shop_example_org of shop.example.org
-      /var/www/uploads, as plain folders
       MariaDB with all its data, as a single server
       PHP’s workers, in /etc/php/*/fpm/pool.d/zz-relais.conf
       MariaDB’s sizes, in /etc/mysql/conf.d/relais-sizes.cnf
       nightly backups in /var/backups/relais, as plain SQL
       the certificate of web, renewed by site-certificates.timer
+      /var/www/uploads, as a plain folder. Its image stays in /var/lib/relais-volumes/web.left-DATE
       the worker queue, started by systemd at boot as worker-web:queue.service
 
     Ends:

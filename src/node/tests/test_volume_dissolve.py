@@ -10,6 +10,7 @@ from pathlib import Path
 from types import SimpleNamespace
 from unittest.mock import patch
 
+from relais.system import answer_queue
 from relais.system.process import Failed
 from relais.volume import disks, dissolve
 from relais.volume.drbd import Drbd
@@ -24,7 +25,7 @@ class Dissolve(unittest.TestCase):
     def setUp(self):
         top = self.top = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.state, self.commands, self.steps_left = {"isComplete": True}, [], -1
-        self.volume = SimpleNamespace(name="chat", node="one", peer="two", settings={"number": 7})
+        self.volume = SimpleNamespace(name="chat", node="one", peer="two", settings={"number": 7}, bound=[])
         vars(self.volume).update(folder=f"{top}/srv/chat", home=f"{top}/homes/chat", run=f"{top}/run")
         vars(self.volume).update(is_mounted=lambda: False, read_state=lambda: self.state)
         for path in ("homes/chat/data.img", "settings/chat.json", "marks/leaving", "content/db/data"):
@@ -38,15 +39,16 @@ class Dissolve(unittest.TestCase):
         fakes |= {"configuration_file": lambda _: f"{top}/none"}
         self.enterContext(patch.multiple(dissolve, **fakes, **{key: f"{top}/{each}" for key, each in places.items()}))
         self.enterContext(patch.multiple(disks, detach=lambda _: self.step(), RESERVE=0))
+        self.enterContext(patch.object(answer_queue, "run", self.run_program))
 
     def step(self):
         self.steps_left -= 1
         if self.steps_left == 0:
             raise CutOff
 
-    def run_program(self, *words, **_):
+    def run_program(self, *words, stdin="", **_):
         self.step()
-        self.commands.append(" ".join(words))
+        self.commands.append(" ".join(words) + stdin)
         if words[0] == "mount":
             shutil.copytree(self.top / "content", words[-1], dirs_exist_ok=True)
         elif words[:2] == ("systemctl", "start"):
@@ -77,7 +79,7 @@ class Dissolve(unittest.TestCase):
 
     def test_only_its_own_rules_are_deleted(self):
         self.leave()
-        changes = [each.partition("mangle ")[2] for each in self.commands if each.startswith("iptables ")]
+        changes = next(each for each in self.commands if each.startswith("iptables-restore")).splitlines()[1:-1]
         self.assertEqual(changes, [f"{verb} relais-volume-7" for verb in ("-D INPUT -i podman1 -j", "-F", "-X")])
 
     def test_a_copy_that_may_be_behind_is_refused(self):

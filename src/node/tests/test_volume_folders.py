@@ -1,4 +1,4 @@
-"""The plain copy of a service's folder, its owners, and the processes that use it. The story `folders` has the mounts."""
+"""The plain copy of a folder, its owners, and the processes that use it. The story `folders` has the mounts."""
 
 import os
 import subprocess

@@ -161,23 +161,30 @@ class Versions(unittest.TestCase):
         self.assertEqual((self.look().is_complete, len(os.listdir(self.history.present))), (True, 2))
 
     def test_versions_expire_but_not_by_a_clock_that_jumps(self):
-        self.history.expire(3)
+        self.history.expire(3, {})
         self.deleted("a")
         self.now += 400 * DAY_S
-        self.history.expire(3)
+        self.history.expire(3, {})
         self.assertEqual(self.find(), {"a": "deleted"})
         self.now -= 400 * DAY_S
         self.wait(2 * DAY_S)
         self.deleted("b")
         self.wait(2 * DAY_S)
-        self.history.expire(3)
+        self.history.expire(3, {})
         self.assertEqual(self.find(), {"b": "deleted"})
+
+    def test_a_folder_of_a_service_may_have_fewer_days(self):
+        self.history.expire(3, {})
+        self.deleted("short/a"), self.deleted("shorter/a")
+        self.wait(2 * DAY_S)
+        self.history.expire(3, {"/short": 1})
+        self.assertEqual(self.find(), {"shorter/a": "deleted"})
 
     def test_a_file_that_keeps_changing_has_only_its_newest_versions(self):
         self.deleted("a")
         for number in range(56):
             self.write("log", b"%d" % number)
             self.look()
-        self.history.expire(30)
+        self.history.expire(30, {})
         times = self.history.times()
         self.assertEqual((len(times), Path(self.history.folder_at(times[1]), "log").read_bytes()), (51, b"5"))

@@ -35,19 +35,19 @@ const needsIn = (plan: ReturnType<typeof planOf>) =>
 
 it('PHP waits for the data of its service, a stack for itself, and other sites for nothing', () => {
   expect(needsIn(planOf('nginx', '{ engine: postgresql, names: [shop] }'))).toEqual({
-    'shop.test': 'PostgreSQL,files',
+    'shop.test': 'PostgreSQL,volume',
     'app.test': 'stack app',
   });
 });
 
 it('PHP waits for a PostgreSQL without names only if it has the driver, and an application always', () => {
   const plan = planOf('nginx', 'postgresql', 'api.test: { proxy: "http://127.0.0.1:3000" }');
-  expect(needsIn(plan)).toMatchObject({ 'shop.test': 'files', 'api.test': 'PostgreSQL,files' });
+  expect(needsIn(plan)).toMatchObject({ 'shop.test': 'volume', 'api.test': 'PostgreSQL,volume' });
   expect(plan?.sites.find(({ name }) => name === 'shop.test')?.needsWith).toHaveProperty('PostgreSQL');
 });
 
 it('Apache holds the PHP of a static site, too', () => {
-  expect(needsIn(planOf('apache', 'mariadb'))).toMatchObject({ 'static.test': 'files' });
+  expect(needsIn(planOf('apache', 'mariadb'))).toMatchObject({ 'static.test': 'volume' });
 });
 
 it('no site has a gate if one has its own configuration', () => {

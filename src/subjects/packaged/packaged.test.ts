@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { boundFoldersOf } from '../../config/mirrored-folders.ts';
 import { readConfig } from '../../config/read-config.ts';
 import { desiredState } from '../../plan/desired.ts';
 import { judgeUse } from './checks.ts';
@@ -37,8 +38,10 @@ describe('a file with program:', () => {
     expect(errors.map((each) => each.code)).toEqual([code]);
   });
 
-  it('needs no database for DokuWiki, and copies its folder', () =>
-    expect(configOf('a.test: { program: dokuwiki }', '').services[0]?.sync).toEqual(['/srv/programs/dokuwiki']));
+  it('needs no database for DokuWiki, and mirrors its folder', () =>
+    expect(configOf('a.test: { program: dokuwiki }', '').services.flatMap(boundFoldersOf)).toEqual([
+      '/srv/programs/dokuwiki',
+    ]));
 
   it('has the job of the file instead of the program’s job of that name', () => {
     const own = 'database: mariadb, jobs: { mediawiki: { every: 1 hour, run: date, user: www-data } }';
@@ -73,8 +76,8 @@ describe('the plan for a program', () => {
   };
   const bare: Lacks = ['set-up', 'open'];
 
-  it('sets it up on one node, and opens it on all', () =>
-    expect(stepsFor(bare, bare)).toEqual(['a/set up', 'a/quiet', 'a/program', 'b/quiet', 'b/program']));
+  it('sets it up where its volume is, and opens it on all', () =>
+    expect(stepsFor(bare, bare)).toEqual(['a/set up', 'b/set up', 'a/quiet', 'a/program', 'b/quiet', 'b/program']));
 
   it('gives a reinstalled node the program of the other one', () =>
     expect(stepsFor(bare, undefined)).toEqual(['a/quiet', 'a/program']));

@@ -1,10 +1,10 @@
 /** Asks a node how far a program of Debian is set up, and plans the rest for all nodes together. */
 import { look, script, withTimeout } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
+import { volumeProgram } from '../../config/stack-names.ts';
 import type { Change, ElementKind } from '../../plan/element-kind.ts';
 import type { Step } from '../../plan/step.ts';
 import type { Compared } from '../compared.ts';
-import { volumeProgram } from '../volume/names.ts';
 import { openMark, type PackagedProgram, passwordFile, programFolder, setUpMark } from './packaged-program.ts';
 import type { ProgramElement } from './program-element.ts';
 import { programNamed } from './program-list.ts';

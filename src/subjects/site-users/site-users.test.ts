@@ -1,10 +1,11 @@
 import { describe, expect, it } from 'vitest';
+import { writtenFoldersOf } from '../../config/mirrored-folders.ts';
 import { printNewFile } from '../../config/new-file.ts';
 import { readConfig } from '../../config/read-config.ts';
 import { desiredState } from '../../plan/desired.ts';
 import { textOf, withPrograms } from '../../plan/element.ts';
 import { sitesOf } from '../migrations/site-parts.ts';
-import { copiedFolders } from '../uploads/copied-folder.ts';
+import { describeFolders } from '../uploads/copied-folder.ts';
 import { foldersByUser } from '../uploads/folder-owner.ts';
 import { readFolders } from '../uploads/folders-seen.ts';
 import { userChanges } from './changes.ts';
@@ -126,7 +127,9 @@ describe('user: of a site', () => {
     const seen = readFolders({
       stdout: `folder ${live} folder shop shop 755 filled marked there files\ngiven ${live}`,
     });
-    expect([...foldersByUser(copiedFolders(config), new Map([['one', seen]])).keys()]).toEqual(['www-data']);
+    expect([...foldersByUser(describeFolders(config, writtenFoldersOf), new Map([['one', seen]])).keys()]).toEqual([
+      'www-data',
+    ]);
   });
 
   it('is written by init for several sites, each with its own database', () => {

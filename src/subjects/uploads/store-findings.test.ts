@@ -7,7 +7,12 @@ import { copyElements } from './copy-unit.ts';
 import { unprotectedStores } from './store-findings.ts';
 
 const read = ({ volumes = './data: sync', sync = '/srv/app' }) =>
-  stackOf(app('volumes: [./data:/data]'), `volumes: { ${volumes} }`, {}, `sync: [${sync}]${withoutMirror}`);
+  stackOf(
+    app('volumes: [./data:/data]'),
+    `volumes: { ${volumes} }`,
+    {},
+    `sync: [${sync}]${withoutMirror.replace(']', ', asynchronous-files:web]')}`,
+  );
 
 const findingsOf = (config: ClusterConfig | undefined, folder: string, ...names: readonly string[]) => {
   const copies = {

@@ -2,6 +2,7 @@
 import { command, script, withTimeout } from '../../command/command.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { boundFoldersOf, mirroredFoldersOf } from '../../config/mirrored-folders.ts';
+import { volumeProgram } from '../../config/stack-names.ts';
 import type { Element } from '../../plan/element.ts';
 import type { Change, ElementKind } from '../../plan/element-kind.ts';
 import type { Step, Wave } from '../../plan/step.ts';
@@ -12,7 +13,6 @@ import { foldersSeenIn } from '../uploads/copied-folders-kind.ts';
 import { ownerOf } from '../uploads/folder-owner.ts';
 import { askFolders, readFolders } from '../uploads/folders-seen.ts';
 import { handOverProgram } from '../uploads/hand-over.ts';
-import { volumeProgram } from './names.ts';
 import type { BoundFoldersElement, VolumeElement } from './volume-element.ts';
 
 export const boundElements = (config: ClusterConfig, node: string, content: ControllerContent): readonly Element[] => {

@@ -1,7 +1,5 @@
 /** The names that a mirrored volume has on the nodes. */
 
-export const volumeProgram = '/usr/local/lib/relais/volume';
-
 export const volumeUnit = (name: string): string => `relais-volume-${name}.service`;
 
 /** Has a folder for each volume, with its image. */

@@ -11,7 +11,7 @@ import {
   withPreparedVolumes,
 } from '../../config/mirrored-folders.ts';
 import { readyAttribute, serverId } from '../../config/servers.ts';
-import { stackProgram, stackUnit, stackUser, volumesFolder } from '../../config/stack-names.ts';
+import { stackProgram, stackUnit, stackUser, volumeProgram, volumesFolder } from '../../config/stack-names.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import type { Element } from '../../plan/element.ts';
 import type { Change } from '../../plan/element-kind.ts';
@@ -24,7 +24,7 @@ import type { Subject } from '../subject.ts';
 import { configurationFile } from '../uploads/copied-folder.ts';
 import { handOverProgram } from '../uploads/hand-over.ts';
 import { appliedFolders } from './bound-folders.ts';
-import { settingsFile, volumeProgram, volumesHome } from './names.ts';
+import { settingsFile, volumesHome } from './names.ts';
 import type { VolumeElement } from './volume-element.ts';
 import { askDataIn } from './volume-kind.ts';
 

@@ -1,6 +1,6 @@
 /** Which stacks get a mirrored volume, what `check` refuses, and what `status` says about the copies. */
 import { describe, expect, it } from 'vitest';
-import { app, stackOf, withoutMirror } from '../../../test/compose/stack-of.ts';
+import { app, stackOf } from '../../../test/compose/stack-of.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { mirroredFoldersOf, whyNoMirror } from '../../config/mirrored-folders.ts';
 import type { VolumeState } from '../../contracts/volume.ts';
@@ -11,7 +11,12 @@ import { copiedLater } from './risks.ts';
 const withMongo = `${app('volumes: [media:/m]')}  db: { image: "mongo:8", volumes: [data:/data/db] }\n`;
 
 const configOf = (services: string, fields: string, more = ''): ClusterConfig => {
-  const { config, text } = stackOf(services, fields, {}, `sync: [/var/www/uploads]${more}`);
+  const { config, text } = stackOf(
+    services,
+    fields,
+    {},
+    `sync: [/var/www/uploads]\naccept: [asynchronous-files:web${more}]`,
+  );
   if (config === undefined) throw new Error(text);
   return config;
 };
@@ -29,9 +34,9 @@ describe('a stack with a server of its own', () => {
   });
 
   it('stays on its volume whatever the file accepts', () => {
-    expect(mirroredFoldersOf(configOf(withMongo, 'volumes: { media: sync, data: sync }', withoutMirror))).toHaveLength(
-      1,
-    );
+    expect(
+      mirroredFoldersOf(configOf(withMongo, 'volumes: { media: sync, data: sync }', ', asynchronous-files:shop')),
+    ).toHaveLength(1);
   });
 
   it('needs two nodes and an arbiter', () => {
@@ -47,8 +52,8 @@ describe('any other stack', () => {
 
   it('is mirrored, unless the file accepts the loss of its newest files', () => {
     expect(plain().services[0]).toMatchObject({ sync: ['/var/www/uploads'], mirrored: [{ name: 'shop' }] });
-    expect(plain(withoutMirror).services[0]?.sync).toEqual(['/var/www/uploads', '/srv/volumes/shop']);
-    expect(mirroredFoldersOf(plain(withoutMirror))).toEqual([]);
+    expect(plain(', asynchronous-files:shop').services[0]?.sync).toEqual(['/var/www/uploads', '/srv/volumes/shop']);
+    expect(mirroredFoldersOf(plain(', asynchronous-files:shop'))).toEqual([]);
   });
 
   it('has no volume without files to keep', () => {
@@ -56,9 +61,12 @@ describe('any other stack', () => {
   });
 
   it('has that risk where the cluster can have no volume, but not on one machine', () => {
-    const config = plain(withoutMirror);
+    const config = plain(', asynchronous-files:shop');
     expect(copiedLater(config)).toEqual([]);
-    expect(copiedLater({ ...config, arbiter: undefined })).toMatchObject([{ name: 'asynchronous-files:shop' }]);
+    expect(copiedLater({ ...config, arbiter: undefined })).toMatchObject([
+      { name: 'asynchronous-files:shop' },
+      { name: 'asynchronous-files:web' },
+    ]);
     expect(copiedLater({ ...config, nodes: config.nodes.slice(1) })).toEqual([]);
   });
 });
@@ -97,7 +105,11 @@ describe('relais check', () => {
   });
 
   it('refuses a stack that would leave its volume behind', () => {
-    const config = configOf(app('volumes: [media:/m], user: "1000"'), 'volumes: { media: sync }', withoutMirror);
+    const config = configOf(
+      app('volumes: [media:/m], user: "1000"'),
+      'volumes: { media: sync }',
+      ', asynchronous-files:shop',
+    );
     expect(codesOf(config, 'volume shop\nend', 'end')).toEqual(['check/volume-data-left web1']);
     expect(codesOf(config, 'copied shop\nend', 'end')).toEqual([]);
   });

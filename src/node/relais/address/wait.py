@@ -13,8 +13,8 @@ import sys
 import time
 from collections.abc import Sequence
 
-from relais.address.connections import list_connections, read_output
-from relais.address.hold import Visitors
+from relais.system.connections import list_connections, read_output
+from relais.system.held_visitors import Visitors
 from relais.system.output import log, report
 from relais.system.process import Failed, Options, start
 

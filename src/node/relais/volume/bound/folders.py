@@ -8,11 +8,11 @@ import shutil
 from collections.abc import Callable, Collection, Iterator
 from contextlib import ExitStack, contextmanager, suppress
 
-from relais.address.hold import Visitors
 from relais.contracts.volume import BoundFolder
 from relais.system import answer_queue
 from relais.system.addresses import find_held
 from relais.system.files import read_text, remove, sync_path, write_file
+from relais.system.held_visitors import Visitors
 from relais.system.nftables import refuse_visitors
 from relais.system.paths import BEHIND
 from relais.system.process import Failed, run, succeeds

@@ -7,7 +7,7 @@ import time
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 
-from relais.address.connections import Connection, close_connections, list_connections, read_output
+from relais.system.connections import Connection, close_connections, list_connections, read_output
 from relais.system.paths import INGRESS_CLOSING, server_state
 from relais.system.process import succeeds
 
