@@ -17,7 +17,7 @@ const as = (probe: Probe, name: string, site = siteName): Probe => ({
 });
 
 /** It waits for no disk. A node is asked about a copy, because the plain folder of Syncthing has no snapshot. */
-const sqliteIn = (folder: string): Probe => {
+export const sqliteIn = (folder: string): Probe => {
   const ask = `own=$(mktemp -d); trap 'rm -r "$own"' EXIT; cp "$copy${folder}"/book.db* "$own"
 [ "$(sqlite3 "$own/book.db" 'PRAGMA integrity_check')" = ok ]; sqlite3 "$own/book.db" "$1"`;
   const probe = probeOfTable({

@@ -111,6 +111,8 @@ def restore(name: str, backup: str, database: str = "") -> None:
 def run(name: str) -> None:
     """A stop of the unit ends this process, too. So the record stays `begun`, whatever the command's exit code is."""
     job = read_job(name)
+    # A volume ends the processes that are in its folders when it mounts them.
+    os.chdir("/")
     held = find_held([job["address"]] if "address" in job else [])
     with with_volumes(job.get("data_folders", [])) as volumes:
         code = run_on(volumes, sys.argv[0], "enter", name)

@@ -146,8 +146,8 @@ def bind(volume: Volume, wanted: Collection[BoundFolder]) -> None:
             owners.renumber(volume.folder + path)
     if new:
         users.pause_checks(volume)
-    users.end_users(volume, missing, spares_logins=True)
     queue_answers(volume)
+    users.end_users(volume, missing, spares_logins=True)
     if new:
         move_onto_volume(volume, new)
     # Before the mount, so that no snapshot of SQLite ever replaces a database on the volume.

@@ -14,7 +14,8 @@ from relais.volume.drbd import Drbd
 from relais.volume.places import Volume
 from relais.volume.record import load_own
 
-AGAIN_S = 3
+# After a failure: while visitors are refused, and while each attempt would make them wait.
+AGAIN_S, LATER_S = 3, 60
 
 
 class Keeper:
@@ -57,9 +58,11 @@ class Keeper:
         if self.follower is not None and self.follower.poll() is not None:
             self.error = read_text(self.output).strip()[-300:] if self.follower.returncode else ""
             self.follower = None
+        is_urgent = not self.error or os.path.exists(folders.mark_of(self.volume))
+        is_time = time.monotonic() > self.began_at + (AGAIN_S if is_urgent else LATER_S)
         if not folders.needs_work(self.volume):
             self.error = ""
-        elif is_complete and self.follower is None and time.monotonic() > self.began_at + AGAIN_S:
+        elif is_complete and self.follower is None and is_time:
             self.began_at = time.monotonic()
             with open(self.output, "wb") as output:
                 self.follower = start(f"{PROGRAMS}/volume", "follow", self.volume.name, stdout=output, stderr=STDOUT)

@@ -66,9 +66,12 @@ def find_users(paths: Collection[str]) -> list[int]:
 
 
 def unit_of(pid: int) -> str:
-    """Returns nothing for a process of a login."""
     found = SERVICE.search(read_text(f"/proc/{pid}/cgroup"))
     return found[1] if found else ""
+
+
+def is_login(pid: int) -> bool:
+    return unit_of(pid) in ("", "ssh.service")
 
 
 def end_users(volume: Volume, paths: Collection[str], *, spares_logins: bool) -> None:
@@ -78,7 +81,7 @@ def end_users(volume: Volume, paths: Collection[str], *, spares_logins: bool) ->
         if (unit := unit_of(pid)) and (not SUPERVISORS.fullmatch(unit) or show(unit, "MainPID") == str(pid)):
             stop(volume, unit)
     until = time.monotonic() + 1
-    while (found := [pid for pid in found if not spares_logins or unit_of(pid)]) and time.monotonic() < until:
+    while (found := [pid for pid in found if not (spares_logins and is_login(pid))]) and time.monotonic() < until:
         time.sleep(0.03)
         found = find_users(paths)
     for pid in found:
