@@ -137,9 +137,6 @@ const joinOptions = (all: readonly SyncOptions[]): readonly SyncOptions[] =>
     ...same[0],
     folder,
     except: same.flatMap(({ except }) => except),
-    ...(same.some(({ stores }) => stores) && {
-      stores: Object.fromEntries(same.flatMap(({ stores = {} }) => Object.entries(stores))),
-    }),
   }));
 
 /** Symfony and Laravel write these on every node, also for health checks. Copies of them would be in conflict. */

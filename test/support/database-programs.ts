@@ -9,7 +9,6 @@ const oneLook = `elsif ($what eq 'look') {
     my $ip = shift @folders;
     for my $path (@{ survey(mounted(@folders)) }) { look_after($ip, $path) for 1, 2 }
     compare_kept();
-    enter_offers($ip, @folders);
 }
 else {`;
 

@@ -23,8 +23,6 @@ export interface CopyingNode {
   readonly boot: () => Promise<void>;
   /** Starts `flush`, too, until the next crash. */
   readonly startFlush: () => void;
-  /** Does the part of hand-over.pl that is about stores. */
-  readonly handOver: (step: 'leave' | 'arrive') => Promise<void>;
   /** Ends or allows its connections to the other node. */
   readonly setLink: (state: 'pause' | 'resume') => Promise<void>;
   /** Kills them. Its checkpoint then says that files up to this moment are on the disk. */
@@ -141,7 +139,6 @@ const nodeAt = (root: string): CopyingNode => {
     startFlush: () => {
       flush = run('flush');
     },
-    handOver: async (step) => void (await once(run(step, uploads), 'close')),
     setLink: (wanted) => post(`system/${wanted}`),
     uploads,
     state,

@@ -154,6 +154,15 @@ class Versions(unittest.TestCase):
         self.assertRaisesRegex(Failed, "free disk space", self.look, 1 << 60)
         self.assertEqual((self.find(), os.listdir(self.history.present)), ({"b": "deleted"}, []))
 
+    def test_only_a_lock_of_git_from_before_the_mount_is_removed(self):
+        locks = ["a.git/refs/heads/main.lock", "a.git/HEAD.lock"]
+        for name in ("a.git/HEAD", "a.git/objects/ab", "composer.lock", *locks):
+            self.write(name)
+        self.assertEqual(sorted(self.look().git_locks), sorted(locks))
+        at = os.path.getmtime(self.top / locks[0])
+        self.assertEqual([self.restorer().remove_older(locks[0], at + more) for more in (0, 1)], [False, True])
+        self.assertFalse((self.top / locks[0]).exists())
+
     def test_a_long_copy_continues_in_the_next_run(self):
         self.write("a"), self.write("b")
         with patch.object(time, "monotonic", itertools.count(step=40).__next__):

@@ -28,12 +28,6 @@ export const exceptedOf = (name: string, compose: ComposeConfig | undefined): re
       .flatMap((pattern) => (pattern.startsWith('/') ? [pattern] : [`/${pattern}`, `/**/${pattern}`]))
       .map((pattern) => `/${folderOf(key, compose)}${pattern}`),
   );
-  const stores = Object.entries(compose?.volumeOptions ?? {}).flatMap(([key, options]) =>
-    Object.entries(options.stores ?? {}).map(
-      ([path, answer]) => [`/${folderOf(key, compose)}${path}`, answer] as const,
-    ),
-  );
-  if (stores.length > 0) return [{ folder: volumesFolder(name), except, stores: Object.fromEntries(stores) }];
   return except.length === 0 ? [] : [{ folder: volumesFolder(name), except }];
 };
 

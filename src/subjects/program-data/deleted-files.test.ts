@@ -89,16 +89,6 @@ it('going back to a time restores a deleted file as it was then, and none that w
   expect(filesIn(folder)).toEqual({ a: '10:00:00', 'there.txt': 'newer' });
 });
 
-it('puts no old piece into an index that its program rebuilds', () => {
-  writeFiles(root, { 'stores.json': JSON.stringify({ [folder]: { rebuilt: ['índex', 'one.bolt'] } }) });
-  writeFiles(versions, {
-    'índex/a/1~20261222-110900.zap': '',
-    'one~20261222-110900.bolt': '',
-    'b~20261222-110900': '',
-  });
-  expect(listed('11:00:00').map((each) => each.path)).toEqual(['b']);
-});
-
 it('writes nowhere else, whatever it is asked for', () => {
   writeFiles(root, { 'x~20261222-110900.txt': 'outside' });
   const file = { kind: 'deleted', time: at('11:09:00'), bytes: 1, path: '../x.txt' } as const;

@@ -17,35 +17,30 @@ sub keep {
     mkdir $_ for $folder, "$kept/before";
     sync_path($kept);
     my $file = new_name("$folder/", $path);
-    my $id = Digest::SHA::sha1_hex(join "\0", $node, $path, version_text($entry->{version}), look($path));
-    my $is_exact = keep_former($path, $entry, $best, former_of($file), $went_back);
-    spew(note_of($file), $json->encode({ id => $id, may_offer => $is_exact })) if $is_visitors;
+    keep_former($path, $entry, $best, former_of($file), $went_back);
     save($path, $file);
     return $file;
 }
 
-# Writes the last state that both nodes had: only what was written since is missing. Returns whether that is certain.
+# Writes the last state that both nodes had: only what was written since is missing.
 sub keep_former {
     my ($path, $entry, $best, $to, $went_back) = @_;
     my @own = covers($best, $entry) ? map { read_snapshot($_) } (own_snapshot($path))[-1] // () : ();
     my $common = List::Util::first { covers($best, $_) && !$_->{gone} && is_sound($_) } history($path), @own;
     my $from_boot = -e boot_copy($path) && ($went_back || !$common);
-    my @content = $from_boot ? (boot_copy($path), '') : $common ? @{ $common->{content} } : return 0;
-    if (!defined run(600, 'copy-database', 'place', @content, $to, '- - -')) { warn "$path: $@\n"; return 0 }
-    return !$from_boot == !$went_back ? 1 : 0;
+    my @content = $from_boot ? (boot_copy($path), '') : $common ? @{ $common->{content} } : return;
+    warn "$path: $@\n" if !defined run(600, 'copy-database', 'place', @content, $to, '- - -');
+    return;
 }
 
 sub former_of { my ($file) = @_; return "$kept/before/" . File::Basename::basename($file) }
-
-# Has the id of a kept database, and whether its changes may be entered automatically.
-sub note_of { my ($file) = @_; return former_of($file) . '.json' }
 
 # Where all nodes get the rows that only this copy has.
 sub list_of { my ($file) = @_; return "$snapshots/$node/entries/" . File::Basename::basename($file) . '.sql' }
 
 sub discard {
     my ($file) = @_;
-    return unlink $file, "$file.sql", list_of($file), former_of($file), note_of($file);
+    return unlink $file, "$file.sql", list_of($file), former_of($file);
 }
 
 sub new_name {

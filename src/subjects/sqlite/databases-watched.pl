@@ -90,7 +90,7 @@ sub write_ignores {
     # With (?d), what is left out does not keep a folder that was deleted on another node.
     my @lines = map { /^\Q$folder\E\t(.+)/ ? "(?d)$1" : () } split /\n/, slurp("$etc/files/except") // '';
     # Files that wait for a comparison with another node's: see docs/decisions/copied-files.md.
-    unshift @lines, map { "#include .stfolder/$_" } grep { -e "$folder/.stfolder/$_" } qw(held stores);
+    unshift @lines, "#include .stfolder/held" if -e "$folder/.stfolder/held";
     push @lines, '// Written by relais: SQLite databases are copied as snapshots, never as live files.';
     for my $path (grep { $paths->{$_} eq 'database' } @own) {
         push @lines, map { pattern_of($path, $folder, $_) } '', '-wal', '-shm', '-journal';
@@ -222,7 +222,7 @@ sub now { return clock_gettime(CLOCK_MONOTONIC) }
 # Pauses so that a large database takes a tenth of a processor at most, and is read half of the time at most.
 sub watch {
     my ($ip, @folders) = @_;
-    my ($paths, $survey_at, $note_at, $confirm_at, $answer_at, $blind_at, %not_before) = ([], 0, 0, 0, 0, now());
+    my ($paths, $survey_at, $note_at, $confirm_at, $blind_at, %not_before) = ([], 0, 0, 0, now());
     my $program_at = (stat $0)[9];
     # Ends with its parent process, and after an update of this program.
     while (getppid != 1 && (stat $0)[9] == $program_at) {
@@ -234,12 +234,6 @@ sub watch {
         }
         # A database that was just set aside is named at once.
         compare_kept(1) if has_new_kept();
-        if (now() >= $answer_at) {
-            my $start = now();
-            enter_offers($ip, mounted(@folders));
-            compare_kept() if has_offers();
-            $answer_at = now() + 1 + 10 * (now() - $start);
-        }
         # Another node would have sent better data by then.
         $blind_at = now() if !has_learned();
         unlink map { boot_copy($_) } @$paths if now() > $blind_at + 120;
@@ -356,7 +350,6 @@ elsif ($what eq 'first') {
         look_after($ip, $path, @folders);
         mark_last($path) if !is_here($ip);
     }
-    enter_offers($ip, mounted(@folders));
 }
 else {
     # Visitors wait during all of these except `take`, so there is no time to search the folders.

@@ -183,7 +183,7 @@ describe.skipIf(!hasSqlite)('SQLite databases on two nodes', () => {
     expect(entries('two').split(',').toSorted()).toEqual(["it's one", 'next', 'only one', 'only two']);
   });
 
-  it('keep what only a dead machine had, and get it once that is back', () => {
+  it('keep what only a dead machine had, and name it once that is back', () => {
     write('one', 'a');
     move('one', 'two');
     move('two', 'one');
@@ -196,7 +196,7 @@ describe.skipIf(!hasSqlite)('SQLite databases on two nodes', () => {
     run('one', 'place');
     expect(entries('one')).toBe('a,b,c');
     run('one', 'compare');
-    run('two', 'first', served);
+    sql('two', keptRows('one')[0] ?? '');
     expect(entries('two')).toBe('a,b,c,lost');
   });
 

@@ -12,7 +12,7 @@
 #                                         instead of being told that its entry is stored
 #   databases left FOLDER...              after it has left: finds databases that were written nevertheless
 #   databases place FOLDER...             places the newest snapshots before ADDRESS arrives
-#   databases compare                     offers, or writes down, the rows that only the databases in `kept` have
+#   databases compare                     writes down the rows that only the databases in `kept` have
 #
 # A live file is never copied, because 18 of 20 such copies were corrupt.
 # Syncthing copies the snapshots; each node has its own folder for them:

@@ -18,7 +18,6 @@ export const databasesPrograms: Readonly<Record<string, string>> = {
   ].join('\n'),
   'copy-database': copyDatabaseText,
   'missing-rows': programText(import.meta.url, './missing-rows.py'),
-  'enter-rows': programText(import.meta.url, './enter-rows.py'),
 };
 
 export const databasesElements = (node: string, origin: Place): readonly FileElement[] => {

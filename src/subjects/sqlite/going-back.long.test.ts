@@ -200,29 +200,7 @@ describe.skipIf(spawnSync('sqlite3', ['--version']).status !== 0)('SQLite', { ti
     expect(entries('two')).toBe('a,b');
   });
 
-  it('the last changes of a failed node are entered once, also if it goes back to that moment', () => {
-    sql('one', "insert into entries (text) values ('b'), ('c'), ('d')");
-    exchange();
-    write('one', 'not sent');
-    look('one');
-    sql('one', "update entries set text = 'B' where text = 'b'; delete from entries where text = 'c'");
-    write('one', 'no snapshot');
-    const goBack = snapshotOf('one');
-    serve('two');
-    sql('two', "delete from entries where text = 'a'; insert into entries (text) values ('new')");
-    reboot(root, 'one');
-    exchange(4);
-    expect(outcome()).toEqual(['B,d,new,no snapshot,not sent', 'B,d,new,no snapshot,not sent']);
-    expect(filesBelow(at('one/state/kept')).filter((file) => file.includes('book'))).toEqual([]);
-    sql('two', "delete from entries where text like 'no%'");
-    goBack();
-    send('two', 'one');
-    learns('one');
-    exchange(3);
-    expect(outcome()).toEqual(['B,d,new', 'B,d,new']);
-  });
-
-  it('changes that need a decision are listed for the admin, without the rows that were deleted since', () => {
+  it('the last rows of a failed node are listed for the admin, without the rows that were deleted since', () => {
     sql('one', 'create unique index once on entries (text)');
     exchange();
     write('one', 'seat 5');

@@ -8,7 +8,6 @@ export const status: StatusPart = {
     'Files that programs write': [
       ['status/entries-kept', 'an SQLite database lacks rows that only one node had'],
       ['status/database-not-copied', 'an SQLite database is no longer replicated'],
-      ['status/database-in-files', 'a replicated folder has a database that file replication may damage'],
     ],
   },
 };

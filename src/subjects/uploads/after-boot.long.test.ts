@@ -1,6 +1,6 @@
 /** A node that may have lost something never teaches one that has not. With the real Syncthing, on loopback. */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, readFileSync, renameSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, describe, expect, it, type TestContext, vi } from 'vitest';
@@ -49,63 +49,6 @@ const moment = async (): Promise<number> => {
 
 describe.concurrent('after a boot', { timeout: 240_000 }, () => {
   beforeAll(() => needPackage('syncthing', 'syncthing', () => {}), 600_000);
-
-  it('or a split, the old pieces of an index stay out of the one that was begun at the takeover', async (test) => {
-    const index = (text: string, ...names: readonly string[]): Files => ({
-      'issues.bleve/index_meta.json': '{"storage":"boltdb","index_type":"scorch"}',
-      'issues.bleve/rupture_meta.json': '{"version":5}',
-      ...Object.fromEntries(names.map((name) => [`issues.bleve/store/${name}`, text])),
-    });
-    const [one, two] = await pairWith(index('old', 'root.bolt', '1.zap', '2.zap'), test);
-    for (const node of [one, two]) node.startFlush();
-    await vi.waitFor(() => readFileSync(path.join(two.state, 'stores.json')), patience);
-    await one.setLink('pause');
-    await two.handOver('arrive');
-    expect(two.files()).toEqual({});
-    two.setVisitors('here');
-    write(two, index('new', 'root.bolt', '1.zap'));
-    await moment();
-    write(one, { ...index('later, but old', 'root.bolt', '3.zap'), upload: 'last' });
-    remove(one, 'issues.bleve/store/1.zap');
-    await one.scan();
-    one.setVisitors('elsewhere');
-    await one.setLink('resume');
-    await allHave([one, two], { ...index('new', 'root.bolt', '1.zap'), upload: 'last' });
-    expect(Object.values(one.files(path.join(one.uploads, '.stfolder/kept')))).toContain('later, but old');
-  });
-
-  it('of a node that was cut off, its stores are set aside whole, and those in use stay untouched', async (test) => {
-    const level = { 'db/CURRENT': 'MANIFEST-2\n', 'db/MANIFEST-2': 'old', 'db/3.log': 'old', 'db/LOCK': '' };
-    const [one, two] = await pairWith(level, test);
-    execFileSync('tar', ['xf', path.join(import.meta.dirname, 'sample-stores.tar.gz'), '-C', one.uploads, 'lightning']);
-    await allHave([two], one.files());
-    for (const node of [one, two]) node.startFlush();
-    await vi.waitFor(() => [one, two].map(({ state }) => readFileSync(path.join(state, 'stores.json'))), patience);
-    await one.setLink('pause');
-    writeFileSync(path.join(one.uploads, 'lightning/data.mdb'), 'last'.repeat(1024), { flag: 'a' });
-    write(one, { 'db/4.ldb': 'last', 'lightning/lock.mdb': 'of one', upload: 'last' });
-    remove(one, 'db/3.log');
-    await one.scan();
-    await one.crash(await moment());
-    write(one, { 'db/MANIFEST-2': 'last', 'db/5.log': '' });
-    const { upload = '', 'lightning/lock.mdb': lock = '', ...last } = one.files();
-    await two.handOver('arrive');
-    two.setVisitors('here');
-    // Only that ends a download which waits for the cut cable.
-    await vi.waitFor(() => expect(two.log()).toContain('Restarted folder'), patience);
-    const served = two.files();
-    const inodes = () => Object.keys(served).map((name) => statSync(path.join(two.uploads, name)).ino);
-    const before = inodes();
-    one.setVisitors('elsewhere');
-    await one.boot();
-    one.startFlush();
-    await vi.waitFor(() => expect([one.hasCaughtUp(), two.files().upload]).toEqual([true, upload]), patience);
-    expect(inodes()).toEqual(before);
-    await allHave([one], { ...served, upload, 'lightning/lock.mdb': lock });
-    expect([two.files(), inodes(), one.aside()]).toEqual([{ ...served, upload }, before, {}]);
-    const kept = Object.entries(one.files(path.join(one.uploads, '.stversions')));
-    expect(Object.fromEntries(kept.map(([name, text]) => [name.replace(/.*?\//, ''), text]))).toMatchObject(last);
-  });
 
   it('of a node that lost its power, no empty, short or missing file reaches the other one', async (test) => {
     const [one, two] = await pairWith({ old: 'old', gone: 'gone' }, test);

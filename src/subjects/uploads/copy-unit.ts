@@ -32,7 +32,6 @@ export const copyElements = (
   const folders = copiedFolders(config, content);
   const origin = config.services.find(({ sync = [] }) => sync.length > 0)?.place;
   if (origin === undefined) return [];
-  const stores = storeLines(config);
   const file = (path: string, text: string, mode = 0o644): Element => {
     return { kind: 'file', node, path, content: text, mode, owner: 'root:root', of: 'systemd', origin };
   };
@@ -42,7 +41,6 @@ export const copyElements = (
     ...(folders.some(({ except }) => except !== undefined)
       ? [file(`${configurationFolder}/except`, exceptLines(folders))]
       : []),
-    ...(stores === '' ? [] : [file(`${configurationFolder}/stores`, stores)]),
     file('/etc/systemd/system/relais-files@.service', unitText(config)),
     file('/etc/systemd/system/relais-files-flush@.service', flushService),
     ...(folders.some(({ keepsOwners }) => keepsOwners)
@@ -180,14 +178,6 @@ const addressLines = ({ services }: ClusterConfig): string =>
 /** Lines for the .stignore of the folders: see src/subjects/sqlite/. */
 const exceptLines = (folders: readonly CopiedFolder[]): string =>
   folders.flatMap(({ path, except = [] }) => except.map((pattern) => `${path}\t${pattern}\n`)).join('');
-
-/** The answers under `stores:`, for src/node/relais/uploads/settings.py. */
-const storeLines = ({ services }: ClusterConfig): string =>
-  services
-    .flatMap(({ syncOptions = [] }) => syncOptions)
-    .flatMap(({ folder, stores = {} }) => Object.entries(stores).map((each) => `${[folder, ...each].join('\t')}\n`))
-    .toSorted()
-    .join('');
 
 const watchService = `[Unit]
 Description=Looks after the copies of folders, and tells people what is wrong with them

@@ -1,5 +1,4 @@
 /** Finds problems with copied folders for `relais status`. */
-import { posix } from 'node:path';
 import { quote } from '../../command/quote.ts';
 import { type Diagnostic, fault, note, type Place, warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
@@ -87,11 +86,6 @@ const codes: Readonly<Record<string, string>> = {
   'rows-kept': 'status/entries-kept',
   'rows-away': 'status/entries-away',
   'no-snapshot': 'status/database-not-copied',
-  store: 'status/database-in-files',
-  'store-claimed': 'status/copy-incomplete',
-  'store-away': 'status/entries-away',
-  'store-unmerged': 'status/set-aside',
-  'store-kept': 'status/files-kept',
   unwatched: 'status/copied-late',
   late: 'status/copied-late',
   incomplete: 'status/copy-incomplete',
@@ -222,32 +216,6 @@ const wordsByKind: Readonly<Record<string, (parts: ReturnType<typeof partsOf>) =
     severity: 'yellow',
     message: `${count} files of ${folder} were deleted at ${timeOf(at)}. The other nodes still have them.`,
     remedy: `If this was a mistake, restore them: relais files restore ${quote(folders[0] ?? '')} --since ${timeOf(at)}`,
-  }),
-  // From a node that an earlier version has set up. store-findings.ts has the words for the others.
-  store: ({ folder, host }) => ({
-    severity: 'note',
-    message: `${folder} on ${host} has a database of LevelDB or RocksDB. Its files are replicated one by one, so after a takeover it may be damaged.`,
-    remedy: 'To learn whether it can be protected: relais apply, then relais status',
-  }),
-  'store-claimed': ({ folder, host, user, names }) => ({
-    severity: 'yellow',
-    message: `${host} does not copy ${names} of ${folder} before the other nodes have set their old copies aside.`,
-    remedy: `${waitAMinute}. If this stays, stop the program on the nodes without the address (once: yes), or see why on each node: journalctl -u ${flushUnit(user)} -n 20`,
-  }),
-  'store-away': ({ folder, file, peers = [] }) => ({
-    severity: 'yellow',
-    message: `${posix.join(folder, visible(file))} may lack everything since it was last at rest on ${peers.join(', ')}, which cannot be reached.`,
-    remedy: `Start ${peers.join(', ')}. Do not erase its disk before. Its copy of the store is then set aside, not merged, and relais status names it.`,
-  }),
-  'store-unmerged': ({ folder, file, host, said }) => ({
-    severity: 'yellow',
-    message: `${posix.join(folder, visible(file))} may lack the last entries from before a takeover. The whole store of ${host} is kept there as ${visible(posix.join(said, file))}.`,
-    remedy: `Read that copy, and repeat the missing entries in the application: docs/file-replication.md#get-entries-back\nThen delete it. Type on ${host}: rm -r ${visible(quote(said))}`,
-  }),
-  'store-kept': ({ folder, folders, host }) => ({
-    severity: 'note',
-    message: `${folder}/.stfolder/kept on ${host} has stores from before a takeover. Their program makes new ones, or the other node had the same.`,
-    remedy: `The last three of each are kept. To free their space, type on ${host}: rm -r ${quote(`${folders[0]}/.stfolder/kept`)}`,
   }),
   unwatched: ({ folder, host, said }) => ({
     severity: 'yellow',

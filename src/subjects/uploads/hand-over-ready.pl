@@ -29,11 +29,9 @@ sub prepare {
                 "no other node is connected by TCP port 22000 and up, or relais-files\@$user.service does not run there"
             ) if !%$peers;
             my $end = time + 60;
-            sleep 0.5 while (is_holding(@folders) || is_claimed($user)) && time < $end;
+            sleep 0.5 while is_holding(@folders) && time < $end;
             $refuse->('files from before the last boot are not compared with those of another node yet')
                 if is_holding(@folders);
-            $refuse->("$_ is not copied before all other nodes have set their old copies aside")
-                for unsent_stores("/var/lib/relais-files/$user/stores.json", @folders);
             scan_changed($user, $_) for @folders;
             # Visitors get such a file only from this node, so it is missed only if they leave.
             for my $folder (is_here($service->{ip}) ? @folders : ()) {
@@ -143,33 +141,10 @@ sub refused_names {
 # Whether files wait for a comparison with another node's. Syncthing counts them as neither there nor missing.
 sub is_holding { return scalar grep { -s "$_/.stfolder/held" } @_ }
 
-# Whether a store that was begun again at a takeover is not copied yet. After a move, it would be begun once more.
-sub is_claimed {
-    my ($user) = @_;
-    open my $note, '<', "/var/lib/relais-files/$user/stores.json" or return 0;
-    return scalar grep { /"claimed": \["/ } <$note>;
-}
-
-# Returns the claimed stores of a node's note that no program makes again. A move would leave their entries behind.
-sub unsent_stores {
-    my ($file, @folders) = @_;
-    open my $in, '<', $file or return;
-    my $notes = eval { JSON::PP::decode_json(scalar <$in>) } // {};
-    my @paths;
-    for my $folder (@folders) {
-        my %is_rebuilt = map { $_ => 1 } @{ $notes->{$folder}{rebuilt} // [] };
-        push @paths, map { "$folder/$_" } grep { !$is_rebuilt{$_} } @{ $notes->{$folder}{claimed} // [] };
-    }
-    utf8::encode($_) for @paths;
-    return @paths;
-}
-
 sub has_all {
     my ($user, @folders) = @_;
     return 0 if -e "/var/lib/relais-files/$user/behind";
-    # A node that was removed may have left its note.
-    my @notes = map { "/var/lib/relais-files/$user/databases/$_/stores" } values %{ peers($user) };
-    return 0 if !@notes || map { unsent_stores($_, @folders) } @notes;
+    return 0 if !%{ peers($user) };
     return 0 if defined trouble($user, @folders);
     return !grep {
         my $s = api($user, 'GET', 'db/status?folder=' . encode($_));

@@ -26,7 +26,6 @@ beforeEach(async () => {
   writeFileSync(at('list'), `web 127.0.0.1 ${at('data')}\n`);
   const tools = {
     databases: `echo "databases $1" >>${at('log')}`,
-    files: `echo "stores $1" >>${at('log')}`,
     setpriv: 'shift 6; exec "$@"',
     systemctl: `cat ${at('system')} 2>/dev/null`,
     crm_node: `cat ${at('members')} 2>/dev/null`,
@@ -145,15 +144,6 @@ it('visitors do not wait for the files to reach a node that the cluster has lost
   expect((await handOver('leave')).done).toContain('databases last');
 });
 
-it.each([
-  [[], /^refused .*db is not copied before/],
-  [['db'], /^complete/],
-])('a move is refused while a store is not copied, unless it is rebuilt: %j', async (rebuilt, wanted) => {
-  const note = { [at('data')]: { claimed: ['db'], rebuilt } };
-  writeFileSync(at(`relais-files/${user}/stores.json`), JSON.stringify(note));
-  expect((await handOver('prepare', 'web')).said).toMatch(wanted);
-});
-
 it('the newest databases are in place before visitors come', async () => {
   expect((await handOver('arrive')).done).toEqual(['databases place']);
 });
@@ -162,12 +152,6 @@ it('visitors do not wait for databases where no node lists one', async () => {
   writeFileSync(at(`${snapshots}/list`), '');
   expect((await handOver('leave')).done).toEqual(['databases take', ...goesOver]);
   expect((await handOver('arrive')).done).toEqual(['']);
-});
-
-it('stores are noted before the last files go over, and checked before visitors come', async () => {
-  writeFileSync(at(`${snapshots}/stores`), '{}');
-  expect((await handOver('leave')).done.slice(-4)).toEqual(['databases last', 'stores leave', ...goesOver]);
-  expect((await handOver('arrive')).done).toEqual(['databases place', 'stores arrive']);
 });
 
 it('relais waits before a planned move until the others have all, or learns why they can not', async () => {

@@ -4,8 +4,7 @@
 #   hand-over send [FOLDER...]     before the address leaves this node: most goes over while visitors are served
 #   hand-over leave [FOLDER...]    while they wait: the last snapshots and files go over
 #   hand-over left [FOLDER...]     after it has left: what late requests wrote goes over
-#   hand-over arrive [FOLDER...]   before it comes to this node: the newest snapshots are put in place,
-#                                  half stores are set aside, and git repositories are repaired
+#   hand-over arrive [FOLDER...]   before it comes to this node: the newest snapshots are put in place
 #   hand-over first NODE...        before the address starts for the first time:
 #                                  the other nodes, these, get the databases that only this one has
 #   hand-over prepare SERVICE...   for relais: waits until the other nodes have all, while visitors are served;
@@ -137,20 +136,6 @@ sub run_databases {
     return system(as($user, 'timeout', $words[0] eq 'first' ? 3600 : 60, $databases, @words)) == 0;
 }
 
-# Search indexes, git repositories and the like: uploads/takeover.py. Most users have none, and do not wait.
-sub run_stores {
-    my ($user, $what, @folders) = @_;
-    my $state = "/var/lib/relais-files/$user";
-    return if !grep { -e } "$state/stores.json", glob "$state/databases/*/stores";
-    local $ENV{STATE_DIRECTORY} = $state;
-    my @command = (qw(timeout 50 /usr/local/lib/relais/files), $what,
-        "/etc/relais/files/$user.xml", @folders);
-    open my $lines, '-|', as($user, @command) or return note("the stores of $user were not checked: $!");
-    while (my $line = <$lines>) { note($line) }
-    close $lines or note("not all stores of $user were checked");
-    return;
-}
-
 # Returns what the others lack of these folders, by node: files and bytes.
 sub missing {
     my ($user, $peers, @folders) = @_;
@@ -241,7 +226,6 @@ sub hand_over_user {
     my @folders = @{ $service->{folders}{$user} };
     my $peers = $limit_s ? peers($user, $ENV{RELAIS_MOVE_TO}) : {};
     run_databases($user, $what, @folders) or note("$service->{name}: not all SQLite databases of $user went over");
-    run_stores($user, 'leave', @folders) if $what eq 'last';
     # That step may have waited for a node that has just returned.
     $peers = peers($user, $ENV{RELAIS_MOVE_TO}) if $what eq 'last' && !%$peers;
     return if !%$peers;
@@ -318,7 +302,6 @@ sub arrive {
     unlink step_file(@services);
     for my $service (@services) {
         run_databases($_, 'place', @{ $service->{folders}{$_} }) for sort keys %{ $service->{folders} };
-        run_stores($_, 'arrive', @{ $service->{folders}{$_} }) for sort keys %{ $service->{folders} };
     }
     return;
 }

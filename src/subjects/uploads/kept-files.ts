@@ -10,7 +10,7 @@ export const doubtfulFiles: Kept = {
   isNote: true,
 };
 
-/** See src/node/relais/uploads/store_watch.py. */
+/** See src/node/relais/uploads/leftovers.py. */
 export const conflictCopies: Kept = {
   patterns: ['/var/lib/relais-files/*/kept/conflicts.kept-*'],
   code: 'status/changed-twice',
@@ -18,7 +18,7 @@ export const conflictCopies: Kept = {
   remedy: (path) => `find ${path} ! -type d -ls`,
 };
 
-/** See src/node/relais/uploads/repositories.py. Each file has the name of a ref, and the id of a commit. */
+/** Each file has the name of a ref, and the id of a commit. */
 export const formerBranches: Kept = {
   patterns: ['/var/lib/relais-files/*/kept/branches.kept-*'],
   code: 'status/files-kept',

@@ -2,11 +2,9 @@ import { expect, it } from 'vitest';
 import { readConfig } from '../../config/read-config.ts';
 
 it.each([
-  ['stores: { /srv/notes/db: rebuilt }', ['Write /db instead']],
   ['except: [/srv/notes/cache]', ['Write /cache instead']],
-  ['except: [/db], stores: { /db: rebuilt }', ['Remove /db from']],
-  ['except: ["ca*e"], stores: { /a/cache/db: unprotected }', ['Remove ca*e from']],
-  ['except: [/db, d, "/*b", /a/db/LOG, /srv/notes2], stores: { /a/db: rebuilt, /db2: rebuilt }', []],
+  ['stores: { /db: rebuilt }', ['Remove it.']],
+  ['except: [/db, /srv/notes2], stores: { /a/db: unprotected }', []],
 ])('accepts %s, and warns of a path without effect', (fields, remedies) => {
   const text = `cluster: notes
 nodes: { web1: 192.0.2.1, web2: 192.0.2.2 }

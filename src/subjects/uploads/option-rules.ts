@@ -1,4 +1,4 @@
-/** Finds paths under `except:` and `stores:` that have no effect. These are warnings, because released files may have them. */
+/** Finds options of a folder that have no effect. These are warnings, because released files may have them. */
 import type { Rule } from '../../config/draft.ts';
 import { valueAt, type YamlPath } from '../../config/yaml-path.ts';
 import type { YamlText } from '../../config/yaml-text.ts';
@@ -15,10 +15,7 @@ export const pathsHaveEffect: Rule = ({ services }, yaml) =>
 
 const judge = ({ folder, except, stores = {} }: SyncOptions, at: YamlPath, yaml: YamlText): readonly Diagnostic[] => [
   ...except.flatMap((pattern, index) => fullPath(folder, pattern, yaml.valuePlace([...at, 'except', index]))),
-  ...Object.keys(stores).flatMap((store) => {
-    const place = yaml.keyPlace([...at, 'stores', store]);
-    return [...fullPath(folder, store, place), ...exceptedStore(except, store, place)];
-  }),
+  ...(Object.values(stores).includes('rebuilt') ? [notRebuilt(yaml.keyPlace([...at, 'stores']))] : []),
 ];
 
 const fullPath = (folder: string, path: string, place: Place): readonly Diagnostic[] =>
@@ -35,30 +32,10 @@ const fullPath = (folder: string, path: string, place: Place): readonly Diagnost
       ]
     : [];
 
-const exceptedStore = (except: readonly string[], store: string, place: Place): readonly Diagnostic[] => {
-  const pattern = except.find((each) => isExcepted(store, each));
-  if (pattern === undefined) return [];
-  return [
-    warning('config/store-excepted', {
-      place,
-      message: `The answer for ${visible(store)} has no effect: the store is not replicated, because except: has ${pattern}.`,
-      remedy: `Remove ${pattern} from except:. If each node is to have its own store, remove the answer instead.`,
-    }),
-  ];
-};
-
-/** Matches as src/node/relais/uploads/settings.py does. A regular expression with many stars could take hours. */
-const isExcepted = (path: string, pattern: string): boolean => {
-  const parts = `${pattern.startsWith('/') ? '' : '**/'}${pattern}/`.match(/\*\*|./g) ?? [];
-  const letters = [...`${path}/`];
-  let ends = new Set([0]);
-  for (const part of parts) {
-    const next = part.startsWith('*') ? ends : new Set<number>();
-    for (const [at, letter] of letters.entries()) {
-      const fits = part === '**' || part === letter || ('*?'.includes(part) && letter !== '/');
-      if (fits && ends.has(at)) next.add(at + 1);
-    }
-    ends = next;
-  }
-  return ends.size > 0;
-};
+const notRebuilt = (place: Place): Diagnostic =>
+  warning('config/stores-without-effect', {
+    place,
+    message: 'stores: has no effect. A mirrored volume keeps each store whole, and file replication sets none aside.',
+    remedy:
+      'Remove it. With file replication, delete a damaged index after a failover, so that its program makes a new one.',
+  });

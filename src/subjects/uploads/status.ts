@@ -3,7 +3,6 @@ import type { FactValues } from '../../facts/fact.ts';
 import type { StatusPart } from '../status-part.ts';
 import { copies } from './copies-fact.ts';
 import { copiedFolders } from './findings.ts';
-import { unprotectedStores } from './store-findings.ts';
 
 const facts = { copies };
 
@@ -14,9 +13,9 @@ declare module '../../work/status/observed.ts' {
 export const status: StatusPart = {
   facts,
   required: { copies: 'whether files are replicated' },
-  findings: { copies: [copiedFolders, unprotectedStores] },
+  findings: { copies: [copiedFolders] },
   catchesUp: ['status/copy-incomplete'],
-  afterApply: { lasts: ['status/set-aside', 'status/database-in-files', 'status/many-deleted'] },
+  afterApply: { lasts: ['status/set-aside', 'status/many-deleted'] },
   meanings: {
     'Files that programs write': [
       ['status/not-copied', 'a folder or a file is not replicated'],

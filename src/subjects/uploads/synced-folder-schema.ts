@@ -38,13 +38,13 @@ const storePath = textOf({
       ? undefined
       : 'is not a path from the top of the folder',
   pattern: '^/',
-  remedy: 'Write it as relais status prints it: stores: { /search/index: rebuilt }.',
+  remedy: 'Write it like this: stores: { /search/index: unprotected }.',
 });
 
 export const storesSchema = described(
   z.record(storePath, z.enum(['rebuilt', 'unprotected'])),
-  'An answer for each embedded store, such as a search index. rebuilt: its program makes it again, so it is set aside at an unplanned takeover. unprotected: you accept that after a takeover it may be damaged, or lack everything since it was last at rest.',
-  { '/search/index': 'rebuilt' },
+  'Names embedded stores, such as a search index. It only keeps a container with one from overlap: yes. A mirrored volume keeps each store whole, and file replication protects none.',
+  { '/search/index': 'unprotected' },
 );
 
 const days = textOf({
@@ -54,33 +54,21 @@ const days = textOf({
   remedy: 'Write a number and “days”: keep-deleted: 30 days.',
 });
 
-const longForm = z
-  .strictObject({
-    folder: described(folder(), 'The path of the folder on the nodes.', '/srv/nextcloud/data'),
-    site: described(
-      z.string(),
-      'The site that writes there. If it has a user, the folder belongs to that user.',
-      'shop.test',
-    ).optional(),
-    except: exceptSchema.optional(),
-    stores: storesSchema.optional(),
-    'keep-deleted': described(
-      days,
-      'How long the other nodes keep deleted and replaced files. Default: 30 days.',
-      '90 days',
-    ).optional(),
-  })
-  .check(({ value, issues }) => {
-    if (value.stores?.['/'] !== 'rebuilt') return;
-    const params = { code: 'config/bad-store', remedy: 'Move the store into a subfolder, and name that: /index.' };
-    issues.push({
-      code: 'custom',
-      input: value,
-      path: ['stores'],
-      message: "can't set the whole folder aside.",
-      params,
-    });
-  });
+const longForm = z.strictObject({
+  folder: described(folder(), 'The path of the folder on the nodes.', '/srv/nextcloud/data'),
+  site: described(
+    z.string(),
+    'The site that writes there. If it has a user, the folder belongs to that user.',
+    'shop.test',
+  ).optional(),
+  except: exceptSchema.optional(),
+  stores: storesSchema.optional(),
+  'keep-deleted': described(
+    days,
+    'How long the other nodes keep deleted and replaced files. Default: 30 days.',
+    '90 days',
+  ).optional(),
+});
 
 export const syncSchema = described(
   z

@@ -28,12 +28,15 @@ export const sqliteIn = (folder: string): Probe => {
   return { ...probe, pages: { 'sqlite.php': page ?? '' } };
 };
 
+/** One probe has uploads of 20 MB. Three at once would take the lab's second kernel longer than SQLite waits for a lock. */
+const small = (probe: Probe): Probe => ({ ...probe, make: (n, bytes = 9000) => probe.make(n, bytes) });
+
 const ofShop = [
   as(uploadsBelow(syncedFolder), 'uploads'),
   as(sqliteIn(syncedFolder), 'sqlite'),
-  as(uploadsBelow(writableFolder), 'pictures'),
+  as(small(uploadsBelow(writableFolder)), 'pictures'),
 ];
-const ofNotes = [as(uploadsBelow('/var/lib/notes'), 'notes', 'notes.test')];
+const ofNotes = [as(small(uploadsBelow('/var/lib/notes')), 'notes', 'notes.test')];
 const ofLedger = [as(sqliteIn('/var/lib/ledger'), 'ledger', 'ledger.test')];
 
 /** Its own mount of the folder would hide that of the volume. */

@@ -116,18 +116,6 @@ class Syncthing:
         if changed != configured:
             self.ask("PUT", "config/folders", json.dumps(changed))
 
-    def restart_folder(self, folder: str) -> None:
-        """Ends the downloads and deletions that are under way. Any change of a folder's settings does that."""
-        for each in self.ask("GET", "config/folders"):
-            if each["id"] == folder:
-                self.ask("POST", "config/folders", json.dumps({**each, "rescanIntervalS": each["rescanIntervalS"] ^ 1}))
-
-    def is_offered(self, folder: str, name: str) -> bool:
-        """Returns whether any node offers this name, or one below it."""
-        found = self.announced(folder, name) if name else None
-        is_there = found is not None and found.kind != "deleted"
-        return is_there or bool(self.ask("GET", "db/browse", folder=folder, prefix=name))
-
     def announced(self, folder: str, name: str) -> Announced | None:
         """Returns None if no node offers or has deleted the name."""
         found = (self.ask("GET", "db/file", folder=folder, file=name) or {}).get("global", {})

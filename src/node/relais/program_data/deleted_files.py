@@ -27,7 +27,6 @@ from contextlib import suppress
 from dataclasses import dataclass
 from urllib.parse import quote, unquote_to_bytes
 
-from relais.system.files import read_json
 from relais.system.output import report
 from relais.system.process import Failed, run, start
 
@@ -108,7 +107,7 @@ def state_folder(versions: str) -> str | None:
 
 # ---- list ----
 def print_list(folder: str, versions: str, since: float, *, is_at_time: bool) -> None:
-    for path, kept in find_versions(versions, read_rebuilt_stores(folder, versions)):
+    for path, kept in find_versions(versions):
         later = sorted((each for each in kept if each.kept_at >= since), key=lambda each: each.kept_at)
         if later:
             is_there = os.path.lexists(f"{folder}/{path}")
@@ -121,21 +120,13 @@ def print_list(folder: str, versions: str, since: float, *, is_at_time: bool) ->
             print(kind, version.kept_at, version.size, to_plain(path))
 
 
-def read_rebuilt_stores(folder: str, versions: str) -> set[str]:
-    """Old pieces would damage the search index or the queue that a program has now: uploads/store_notes.py."""
-    with suppress(OSError, ValueError, LookupError, TypeError):
-        if (state := state_folder(versions)) is not None:
-            return set(read_json(f"{state}/stores.json")[folder]["rebuilt"])
-    return set()
-
-
-def find_versions(versions: str, left_out: set[str]) -> Iterator[tuple[str, list[Version]]]:
+def find_versions(versions: str) -> Iterator[tuple[str, list[Version]]]:
     """Yields the path of each file that has any."""
     folders = [""]
     for at in folders:
         names: list[str] = []
         with suppress(OSError):
-            names = [] if at.removesuffix("/") in left_out else os.listdir(f"{versions}/{at}")
+            names = os.listdir(f"{versions}/{at}")
         files: dict[str, list[Version]] = {}
         for name in names:
             found = inspect(f"{versions}/{at}{name}")
@@ -146,7 +137,7 @@ def find_versions(versions: str, left_out: set[str]) -> Iterator[tuple[str, list
                 kept_at = int(time.mktime((year, month, day, hour, minute, second, 0, 0, -1)))
                 version = Version(kept_at, found.st_size, found.st_mtime_ns // 10**9)
                 files.setdefault(at + parts[1] + parts[8], []).append(version)
-        yield from ((path, files[path]) for path in sorted(files, key=os.fsencode) if path not in left_out)
+        yield from ((path, files[path]) for path in sorted(files, key=os.fsencode))
 
 
 # ---- restore ----

@@ -13,7 +13,6 @@ HERE = os.uname().nodename
 NOTIFY = f"{paths.PROGRAMS}/notify"
 # What may pass automatically, and within how many seconds: Syncthing starts and connects, and a lost node boots.
 PASSING = {"stopped": 60, "unconnected": 60, "missing": 300, "held": 120}
-WITHOUT_ALERT = ("unprotected", "store-claimed", "store-kept", "store-away")
 
 
 def key_of(trouble: Trouble) -> str:
@@ -57,7 +56,7 @@ def note_since(record: WatchRecord, troubles: list[Trouble]) -> None:
 
 def send_alerts(troubles: list[Trouble], record: WatchRecord) -> None:
     """A trouble that lasts for two looks gets one alert, and another only after it was gone."""
-    found = {key_of(each): each for each in troubles if each["kind"] not in WITHOUT_ALERT and not each.get("passing")}
+    found = {key_of(each): each for each in troubles if not each.get("passing")}
     told = record.get("told", {})
     members = copies.list_members() if found else []
     for key, trouble in found.items():
@@ -97,7 +96,6 @@ def describe(trouble: Trouble) -> str:
         "unwatched": f"New files in {folder} may be copied late: {trouble.get('said')}",
         "late": f"{trouble.get('count')} files of {folder} were copied late: {names}.",
         "rows-kept": f"{trouble.get('count')} entries of {folder} are missing on the site. They are in {names}.",
-        "store-unmerged": f"{folder}/{names} may lack its last entries before a takeover. {HERE} has kept its copy.",
         "no-snapshot": f"{folder} is not copied: {trouble.get('said')}",
         "rows-away": f"{folder}: what was last written on {trouble.get('peer')} is still on its disk.",
         "written-here": f"Something on {HERE} writes into {folder}, though visitors are on another node: {names}.",

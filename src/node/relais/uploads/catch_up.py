@@ -8,7 +8,6 @@ import os
 import stat
 import time
 from collections import deque
-from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from pathlib import Path
 
@@ -16,20 +15,15 @@ from relais.clients.syncthing import Announced, Syncthing
 from relais.uploads.aside import drop_conflict_copies, drop_redundant, keep_as_version, set_aside
 from relais.uploads.decide import HeldFile, Verdict, decide, is_same
 from relais.uploads.disk import inspect, is_unchanged, walk
-from relais.uploads.git_objects import is_whole_object
 from relais.uploads.record import MAX_HELD, FolderRecord, write_held, write_records
-from relais.uploads.settings import SNAPSHOTS, Folder, Settings
+from relais.uploads.settings import Folder, Settings
 from relais.uploads.sqlite import is_sqlite_file
-from relais.uploads.store_notes import list_locks, list_unprotected, locked, read_all, read_own
-from relais.uploads.stores import is_within
 
 STEP_S = 0.5
 # Syncthing does not show when an index is complete. It sends 1000 entries at a time, without a pause.
 QUIET_STEPS, MAX_QUIET_ENTRIES = 8, 400
 # Another node that has booted, too, releases its files in this time.
 TIDY_STEPS = 240
-# After a power cut of all nodes, one of them gets the address in this time.
-CLAIM_S = 60
 
 
 def catch_up(settings: Settings, records: dict[str, FolderRecord], folders: list[Folder]) -> None:
@@ -75,11 +69,6 @@ class CatchUp:
         self._await_index(QUIET_STEPS)
         if any(self._is_second(folder) for folder in learning):
             self._await_index(2 * QUIET_STEPS)
-        if any(list_unprotected(folder, read_all(self._settings, folder)) for folder in learning):
-            # The claims of other nodes come with the snapshots.
-            self._learn([folder for folder in learning if folder.has_snapshots])
-            learning = [folder for folder in learning if not folder.has_snapshots]
-            self._await_claims(learning)
         self._learn(learning)
         self._await_files()
         drop_conflict_copies(self._settings, self._same)
@@ -93,37 +82,10 @@ class CatchUp:
         for folder in folders:
             self._settle(folder)
             self._drop_forgotten(folder)
-        # takeover.py changes Syncthing's settings, too.
-        with locked(self._settings):
-            self._syncthing.start_fetching({folder.id for folder in folders})
+        self._syncthing.start_fetching({folder.id for folder in folders})
         for folder in folders:
             self._records[folder.id].is_learning = False
         write_records(self._settings.state, self._records)
-
-    def _await_claims(self, folders: list[Folder]) -> None:
-        notes = {f"{node}/stores" for node in self._settings.nodes if node != os.uname().nodename}
-        while notes.intersection(self._syncthing.list_needed(SNAPSHOTS)):
-            time.sleep(STEP_S)
-        end = time.monotonic() + CLAIM_S
-        while any(map(self._expects_claim, folders)) and time.monotonic() < end:
-            time.sleep(STEP_S)
-
-    def _expects_claim(self, folder: Folder) -> bool:
-        """A store that was in use at the power cut is claimed by the node that serves next."""
-        record, notes = self._records[folder.id], read_all(self._settings, folder)
-        stores = set(list_unprotected(folder, notes)).difference(*(each.claimed for each in notes))
-        return record.had_visitors and any(is_within(name, stores) for name in record.suspects)
-
-    def _without_stores(self, folder: Folder, names: Iterable[str]) -> Iterator[str]:
-        """takeover.py settles a claimed store as a whole. The address may come at any moment, and claim more."""
-        notes = read_all(self._settings, folder)
-        stores = list_unprotected(folder, notes)
-        foreign = [name for each in notes for name in each.claimed if name in stores]
-        left_out = [*notes[0].claimed, *foreign, *list_locks(notes)]
-        for name in names:
-            claimed = read_own(self._settings, folder).claimed if is_within(name, stores) else []
-            if not is_within(name, left_out + claimed):
-                yield name
 
     def _peers(self) -> list[str]:
         return [device for device in self._settings.devices if device != self._own_id]
@@ -166,7 +128,7 @@ class CatchUp:
             raise OSError(message)
         # Files come before their folders.
         names = [name for name, _ in walk(folder)][::-1] if record.holds_all else record.held
-        for name in self._without_stores(folder, names):
+        for name in names:
             while not self._settle_name(folder, record, name):
                 time.sleep(STEP_S)
         self._hold(folder, [], holds_all=False)
@@ -177,7 +139,7 @@ class CatchUp:
         Syncthing would see conflicts, send the old content, and undo the deletions (folder_sendrecv.go, inConflict).
         """
         outdated = []
-        for name in self._without_stores(folder, self._syncthing.list_needed(folder.id)):
+        for name in self._syncthing.list_needed(folder.id):
             found = inspect(folder.path / name)
             if found is None or stat.S_ISDIR(found.st_mode):
                 continue
@@ -211,7 +173,7 @@ class CatchUp:
             is_link=is_link,
             size=found.st_size,
             modified_at=found.st_mtime,
-            is_suspect=record.suspects.get(name) == found.st_ctime_ns and not is_whole_object(path),
+            is_suspect=record.suspects.get(name) == found.st_ctime_ns,
             is_restored=record.restored_at is not None and found.st_ctime < record.restored_at,
             may_be_unsent=record.had_visitors and announced_at < int(found.st_mtime),
             should_stay=record.holds_all or folder.has_snapshots or folder.has_visitors(),

@@ -19,8 +19,6 @@ from relais.uploads.disk import inspect, walk
 from relais.uploads.record import MAX_HELD, FolderRecord
 from relais.uploads.settings import Folder, Settings
 from relais.uploads.sqlite import is_sqlite_file
-from relais.uploads.store_notes import list_unprotected, read_all
-from relais.uploads.stores import is_within
 
 # Linux writes a file to the disk after 30 s. This bounds the doubt if the checkpoint is old or missing.
 MAX_UNWRITTEN_S = 120
@@ -62,8 +60,7 @@ def examine(
 
 def remove_empty_suspects(settings: Settings, folder: Folder, record: FolderRecord) -> None:
     """Visitors must not get these while the other nodes are away. Their names are held, so this is no deletion."""
-    stores = list_unprotected(folder, read_all(settings, folder))
-    for name in (name for name in record.held if not is_within(name, stores)):
+    for name in record.held:
         found = inspect(folder.path / name)
         if found is not None and found.st_size == 0 and record.suspects.get(name) == found.st_ctime_ns:
             set_aside(settings, folder.path / name, found)

@@ -17,10 +17,9 @@ from relais.uploads.announce import Announcer
 from relais.uploads.boot import Boot
 from relais.uploads.checkpoint import MAX_UNFINISHED, Checkpoint, write_checkpoint
 from relais.uploads.disk import inspect, walk
-from relais.uploads.git_objects import OBJECT_FILE
+from relais.uploads.leftovers import Leftovers
 from relais.uploads.owners import Owners, Waiting
 from relais.uploads.settings import Folder, Settings
-from relais.uploads.store_watch import StoreWatch
 
 # Changes within this time are written together.
 PAUSE_S = 0.2
@@ -43,9 +42,9 @@ def flush_forever(settings: Settings, boot: Boot) -> None:
     inputs = Inputs(settings.configuration.parent)
     watchers = [Watcher(folder) for folder in settings.folders if not folder.has_snapshots]
     announcers = [Announcer(settings, watcher.folder) for watcher in watchers]
-    store_watches = [StoreWatch(settings, watcher.folder, boot, os.uname().nodename) for watcher in watchers]
-    for stores in store_watches:
-        stores.start()
+    all_leftovers = [Leftovers(settings, watcher.folder) for watcher in watchers]
+    for leftovers in all_leftovers:
+        leftovers.start()
     # Under `as-owner`, the user has one folder.
     owners = Owners(settings, watchers[0].folder, os.uname().nodename) if "RELAIS_OWNER" in os.environ else None
     waiting = None if owners is None else Waiting(settings)
@@ -76,9 +75,9 @@ def flush_forever(settings: Settings, boot: Boot) -> None:
         if is_last:
             return
         was_busy = is_busy
-        for watcher, announcer, stores in zip(watchers, announcers, store_watches, strict=True):
+        for watcher, announcer, leftovers in zip(watchers, announcers, all_leftovers, strict=True):
             announcer.add(watcher.take_finished())
-            stores.add(watcher.take_seen())
+            leftovers.add(watcher.take_seen())
         index_sizes = _sync_index(settings.state, index_sizes)
         if not is_busy:
             events = [watcher.inotify for watcher in watchers if watcher.inotify is not None]
@@ -149,7 +148,7 @@ class Watcher:
         names, self._changed = self._changed, set()
         self._flushed = names
         # git links its objects into place, so they are never closed. They must not be sent later than their ref.
-        self._finished.update(filter(OBJECT_FILE.search, names))
+        self._finished.update(name for name in names if "/objects/" in f"/{name}")
         if self._is_blind or len(names) > MAX_SINGLE_FILES or not self._sync_files(names):
             writeback.sync_file_system(self.folder.path)
         return bool(names) or self._is_blind

@@ -23,7 +23,7 @@ def main() -> None:
         from relais.uploads.watch import watch
 
         watch()
-    elif task in ("start", "flush", "leave", "arrive"):
+    elif task in ("start", "flush"):
         from relais.uploads import replication
 
         replication.main()

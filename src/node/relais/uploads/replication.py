@@ -2,7 +2,6 @@
 
 start CONFIGURATION   examines the folders once after each boot, then becomes Syncthing
 flush CONFIGURATION   writes each changed file to the disk at once
-leave|arrive CONFIGURATION FOLDER...   for hand-over: see takeover.py
 """
 
 import os
@@ -14,7 +13,7 @@ from relais.uploads.settings import Settings, read_settings
 
 
 def main() -> None:
-    """Each command imports its own modules: visitors wait for a hand-over, and `flush` runs all the time."""
+    """Each command imports its own modules: `flush` runs all the time."""
     match sys.argv[1:]:
         case ["start", configuration]:
             from relais.uploads.start import start_syncthing
@@ -24,16 +23,8 @@ def main() -> None:
             from relais.uploads.flush import flush_forever
 
             flush_forever(_read_settings(configuration), current_boot())
-        case ["leave" | "arrive" as command, configuration, *paths]:
-            from relais.uploads.takeover import Takeover
-
-            settings = _read_settings(configuration)
-            for folder in settings.folders:
-                if str(folder.path) in paths and folder.marker.is_dir():
-                    takeover = Takeover(settings, folder, os.uname().nodename)
-                    (takeover.leave if command == "leave" else takeover.arrive)()
         case _:
-            sys.exit("Type: files start|flush|leave|arrive CONFIGURATION [FOLDER...]")
+            sys.exit("Type: files start|flush CONFIGURATION")
 
 
 def _read_settings(configuration: str) -> Settings:

@@ -2,7 +2,7 @@
 
 import os
 import re
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from pathlib import Path
 from xml.etree import ElementTree
 
@@ -24,8 +24,6 @@ class Folder:
     address: str | None
     # Matches the names that `except:` leaves out.
     excepted: re.Pattern[str] | None
-    # `stores:` of relais.yaml: name → `rebuilt` or `unprotected`.
-    answers: dict[str, str] = field(default_factory=dict)
 
     @property
     def has_snapshots(self) -> bool:
@@ -60,29 +58,24 @@ class Settings:
     folders: tuple[Folder, ...]
     # The ids of all nodes, this one included.
     devices: tuple[str, ...]
-    # Their names.
-    nodes: tuple[str, ...] = ()
 
 
 def read_settings(configuration: Path, state: Path) -> Settings:
-    """Reads Syncthing's configuration, and the files `addresses`, `except` and `stores` next to it."""
+    """Reads Syncthing's configuration, and the files `addresses` and `except` next to it."""
     root = ElementTree.parse(configuration).getroot()
     addresses = {path: address for address, path in _read_pairs(configuration.with_name("addresses"), " ")}
     exceptions = _read_pairs(configuration.with_name("except"), "\t")
-    answers = [(path, rest.split("\t")) for path, rest in _read_pairs(configuration.with_name("stores"), "\t")]
     folders = tuple(
         Folder(
             id=each.attrib["id"],
             path=Path(each.attrib["path"]),
             address=addresses.get(each.attrib["path"]),
             excepted=_compile([pattern for path, pattern in exceptions if path == each.attrib["path"]]),
-            answers={name.strip("/"): answer for path, (name, answer) in answers if path == each.attrib["path"]},
         )
         for each in root.findall("folder")
     )
     devices = tuple(each.attrib["id"] for each in root.findall("device"))
-    nodes = tuple(each.get("name", "") for each in root.findall("device"))
-    return Settings(configuration, state, Path(root.findtext("gui/address", "")), folders, devices, nodes)
+    return Settings(configuration, state, Path(root.findtext("gui/address", "")), folders, devices)
 
 
 def _read_pairs(file: Path, separator: str) -> list[tuple[str, str]]:

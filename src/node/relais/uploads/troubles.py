@@ -6,7 +6,6 @@ import socket
 import stat
 import time
 from collections.abc import Iterator
-from typing import cast
 from urllib.parse import urlsplit
 from xml.etree import ElementTree
 
@@ -16,7 +15,6 @@ from relais.system.process import succeeds
 from relais.uploads import copies
 from relais.uploads.copies import CONFIGURATIONS, DAY_S, MANY, STATES, Copy
 from relais.uploads.errors import sort_errors
-from relais.uploads.store_report import report_stores
 from relais.uploads.watch_record import FolderNotes, WatchRecord
 
 
@@ -44,7 +42,6 @@ def look_at_copy(copy: Copy, record: WatchRecord) -> tuple[list[Trouble], list[F
         states.append(state)
         troubles += [*found, *report_lacking(syncthing, state, connected, notes), *report_notes(folder, notes)]
     troubles += [*report_power_cut(user, folders, away), *report_databases(user, away)]
-    troubles += list_store_troubles(user, folders, away)
     if os.path.exists(f"{CONFIGURATIONS}/{user}.owners"):
         for each in troubles:
             each["keepsOwners"] = True
@@ -180,13 +177,3 @@ def count_entries(file: str) -> tuple[str, int]:
     with open(file, errors="replace") as lines:
         path = lines.readline()[3:].rstrip("\n")
         return path, sum(line.startswith(("INSERT INTO ", "UPDATE ")) for line in lines)
-
-
-def list_store_troubles(user: str, folders: list[str], away: list[str]) -> list[Trouble]:
-    """Stores that nothing protects, and those that were set aside: see store_notes.py."""
-    notes = copies.read_note(f"{STATES}/{user}/stores.json")
-    return [
-        cast(Trouble, {**each, "user": user, "folders": [folder]})
-        for folder in folders
-        for each in report_stores(folder, notes.get(folder, {}), away, copies.read_note)
-    ]

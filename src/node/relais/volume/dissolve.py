@@ -44,7 +44,7 @@ def check(names: list[str]) -> None:
     present = {os.path.basename(path).removesuffix(".json") for path in glob.glob(f"{SETTINGS}/*.json")}
     if differing := sorted(present ^ set(names)):
         where = "cluster" if differing[0] in present else "file"
-        raise Failed(f"Only in the {where}, {differing[0]} has a mirrored volume.\nApply it first, or use the one in force.")
+        raise Failed(f"Only in the {where}, {differing[0]} has a mirrored volume.\nUse the file that was applied.")
     waiting = [volume for volume in map(Volume, names) if not is_copied(volume)]
     for volume in waiting:
         if fill.is_replicated_folder(volume) or any(each.get("isCopied") for each in volume.bound):

@@ -6,7 +6,7 @@ import time
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 
-from relais.system.files import read_text, remove, sync_path, write_file
+from relais.system.files import read_text, remove, sync_path, touch, write_file
 from relais.system.output import log
 from relais.system.process import Failed, run, succeeds
 from relais.system.waiting import wait_until
@@ -40,6 +40,7 @@ def take(volume: Volume, room: int = 0) -> None:
                 raise Failed(f"The file system of the volume {volume.name} is gone. Restore a backup.")
             fill.set_folder_aside(volume)
             os.makedirs(volume.folder, mode=0o700, exist_ok=True)
+            touch(volume.mounted_file)
             run("mount", "-t", "ext4", "-o", OPTIONS, volume.device, volume.folder)
         except OSError:
             finish_release(volume)

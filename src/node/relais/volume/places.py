@@ -30,6 +30,8 @@ class Volume:
         self.muted, self.state_file = f"{self.run}/muted", f"{self.run}/state"
         # A new file system is mounted there while it is filled.
         self.draft = f"{self.run}/draft"
+        # Has the time at which this node mounted it.
+        self.mounted_file = f"{self.run}/mounted"
         # Has the folder in which a snapshot is mounted.
         self.shown_file = f"{self.run}/shown"
         os.makedirs(self.run, mode=0o700, exist_ok=True)

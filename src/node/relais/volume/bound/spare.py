@@ -25,6 +25,8 @@ from relais.volume.rsync import LEFT_OUT, VANISHED, copy_files
 
 OF_SYNCTHING = (".stfolder", ".stignore", ".stversions")
 KEEP_DAYS = 30
+# One folder for all that this process sets aside.
+BEGAN = time.strftime("%Y%m%d-%H%M%S")
 
 
 def list_copies(volume: Volume) -> list[str]:
@@ -86,7 +88,7 @@ def excluding(folder: BoundFolder) -> list[str]:
 
 def save_changes(volume: Volume, folder: BoundFolder, plain: str, source: str) -> None:
     """Saves the files of the plain folder that neither are in `source`, nor came from the volume."""
-    stamp, first = stamp_of(volume, folder["path"]), f"{volume.home}/before-volume-{time.strftime('%Y%m%d-%H%M%S')}"
+    stamp, first = stamp_of(volume, folder["path"]), f"{volume.home}/before-volume-{BEGAN}"
     is_first = not os.path.exists(stamp)
     for name in (each for each in OF_SYNCTHING if os.path.lexists(f"{plain}/{each}")):
         os.makedirs(first + folder["path"], exist_ok=True)

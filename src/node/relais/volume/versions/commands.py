@@ -75,7 +75,10 @@ class Versions:
         try:
             with self.volume.lock("versions"), self.reporting(), self.snapshot() as keeper:
                 spare.refresh(self.volume.name, keeper.top)
-                keeper.run()
+                try:
+                    keeper.run()
+                finally:
+                    self.remove_git_locks(keeper.git_locks)
             if keeper.is_complete:
                 touch(seen := f"{self.volume.run}/versions-seen")
                 os.utime(seen, (began, began))
@@ -83,6 +86,14 @@ class Versions:
             # The timer waits for this process. So the comparison gets a tenth of the time.
             if keeper and keeper.took_s > 6:
                 time.sleep(min(9 * keeper.took_s, LONGEST_PAUSE_S))
+
+    def remove_git_locks(self, paths: list[str]) -> None:
+        """No program has outlasted the mount, so an older lock is that of a git that was killed."""
+        if paths and self.volume.is_mounted() and os.path.exists(self.volume.mounted_file):
+            restorer = Restorer(self.history, self.volume.folder, self.is_excepted)
+            for path in paths:
+                if restorer.remove_older(path, os.path.getmtime(self.volume.mounted_file)):
+                    log(f"{self.volume.folder}/{path} is from before the takeover, and was removed.")
 
     @contextmanager
     def reporting(self) -> Iterator[None]:

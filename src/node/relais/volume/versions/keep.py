@@ -6,6 +6,7 @@ import stat
 import time
 from collections.abc import Callable, Collection
 
+from relais.clients import git
 from relais.system.files import remove
 from relais.system.process import Failed, run
 from relais.volume.versions import entries
@@ -26,6 +27,7 @@ class Keeper:
         self.copies_from = self.began
         self.failures: list[str] = []
         self.is_complete = True
+        self.git_locks: list[str] = []
 
     def run(self) -> None:
         """Raises Failed at its end. A folder that can't be read does not count as empty."""
@@ -58,6 +60,8 @@ class Keeper:
             path = folder + name
             try:
                 now = self.find_wanted(path, names) if name in names else None
+                if now and git.is_lock(f"{self.top}/{path}"):
+                    self.git_locks.append(path)
                 is_folder = now is not None and stat.S_ISDIR(now.st_mode)
                 self.follow(path, None if is_store and not is_folder else now)
                 if is_folder:

@@ -68,6 +68,13 @@ class Restorer:
             finally:
                 remove(draft)
 
+    def remove_older(self, path: str, than: float) -> bool:
+        with suppress(OSError), self.opened(path) as live:
+            if os.lstat(live).st_mtime < than:
+                os.unlink(live)
+                return True
+        return False
+
     def keep(self, path: str, live: str, now: os.stat_result, like: str) -> None:
         if stat.S_ISDIR(now.st_mode):
             raise Failed("there is a folder in its place")
