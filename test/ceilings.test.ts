@@ -43,9 +43,9 @@ const privateFormats = (): number => {
 };
 
 const ceilings: readonly (readonly [string, number, () => number])[] = [
-  ['lines of Perl', 5059, () => lines('src/*.pl')],
-  ['lines of Python outside of the package', 838, () => lines(...python, ':!src/node/relais')],
-  ['programs of more than 300 lines', 5, () => lengths(...programs).filter((count) => count > 300).length],
+  ['lines of Perl', 4928, () => lines('src/*.pl')],
+  ['lines of Python outside of the package', 512, () => lines(...python, ':!src/node/relais')],
+  ['programs of more than 300 lines', 4, () => lengths(...programs).filter((count) => count > 300).length],
   ['Python files that import subprocess', 1, () => filesWith('^ *(import|from) .*\\bsubprocess\\b', ...python)],
   [
     'functions that write a file',
@@ -72,7 +72,7 @@ const ceilings: readonly (readonly [string, number, () => number])[] = [
   ],
   ['files that build an old commit', 0, () => filesWith('worktree', 'test/*.ts', 'bench', ':!test/ceilings.*')],
   ['said, in the place of output', 0, () => grep('-hw', 'said', ...code, ...ofCopies).filter(isOurWord).length],
-  ['said, in the copies of files and SQLite', 46, () => matches('\\bsaid\\b', ...copies, ':!*.test.ts')],
+  ['said, in the copies of files and SQLite', 39, () => matches('\\bsaid\\b', ...copies, ':!*.test.ts')],
   ['Wishes, in the place of Options', 0, () => matches('Wishes', ...code)],
 ];
 

@@ -63,7 +63,7 @@ const cases: readonly (readonly [string, string, Data])[] = [
   ],
   [
     'copied folders with an SQLite database',
-    cluster('', 'sync: [/var/www/club]'),
+    `${cluster('', 'sync: [/var/www/club]')}\naccept: [asynchronous-files:web]\n`,
     (machine) => ({
       'copied-folders': `user www-data\nfolder /var/www/club ${
         machine === 'two'

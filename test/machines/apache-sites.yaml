@@ -2,6 +2,7 @@ cluster: c
 nodes: { one: 192.0.2.11, two: 192.0.2.12 }
 arbiter: 192.0.2.30
 fencing: none
+accept: [asynchronous-files:web]
 services:
   web:
     address: [{ ip: 192.0.2.9/24, nic: eth0 }, { ip: 2001:db8::9/64, nic: eth1 }]

@@ -263,8 +263,8 @@ sub watch {
             );
             $note_at = now() + 60;
         }
-        # Without a database, nothing is due before the next search or answer.
-        my $due_at = @$paths ? 0 : $survey_at < $answer_at ? $survey_at : $answer_at;
+        # Without a database, nothing is due before the next search, or the next look at its settings.
+        my $due_at = @$paths ? 0 : List::Util::min($survey_at, now() + 1);
         sleep highest(0.2, $due_at - now());
     }
     return;

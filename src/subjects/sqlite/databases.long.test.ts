@@ -150,7 +150,7 @@ describe.skipIf(!hasSqlite)('SQLite databases on two nodes', () => {
     run('one', 'first', elsewhere);
     run('one', 'compare');
     expect(entries('one')).toBe('a,b');
-    run('two', 'first', served);
+    sql('two', keptRows('one')[0] ?? '');
     expect(entries('two')).toBe('a,b,last');
   });
 
@@ -252,7 +252,7 @@ describe.skipIf(!hasSqlite)('SQLite databases on two nodes', () => {
     run('one', 'place');
     expect(entries('one')).toBe('a,b');
     run('one', 'compare');
-    run('one', 'first', served);
+    sql('one', keptRows('one')[0] ?? '');
     expect(entries('one')).toBe('a,b,late');
   });
 

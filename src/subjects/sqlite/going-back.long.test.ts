@@ -121,7 +121,7 @@ describe.skipIf(spawnSync('sqlite3', ['--version']).status !== 0)('SQLite', { ti
     expect(outcome()).toEqual(['A,b,c', 'A,b,c']);
   });
 
-  it('one that has served from old data gives way, and only its new entries are added', () => {
+  it('one that has served from old data gives way, and only its new entries are named', () => {
     goesBackWhileServing();
     serve('one');
     for (const text of ['x', 'y', 'z']) {
@@ -134,7 +134,7 @@ describe.skipIf(spawnSync('sqlite3', ['--version']).status !== 0)('SQLite', { ti
     expect(entries('two')).toBe('A,b');
     send('two');
     exchange(3);
-    expect(outcome()).toEqual(['A,b,x,y,z', 'A,b,x,y,z']);
+    expect(outcome()).toEqual(['A,b', 'A,b', expect.stringMatching(/^-- .*\n.*'x'\);\n.*'y'\);\n.*'z'\);\n$/)]);
   });
 
   it('one that was only a copy then, and serves before it has learned, gives way too', () => {
@@ -153,7 +153,7 @@ describe.skipIf(spawnSync('sqlite3', ['--version']).status !== 0)('SQLite', { ti
     expect(entries('one')).toBe('b');
     send('one');
     exchange(3);
-    expect(outcome()).toEqual(['b,x', 'b,x']);
+    expect(outcome()).toEqual(['b', 'b', expect.stringMatching(/^-- .*\nINSERT .*'x'\);\n$/)]);
   });
 
   it.each([

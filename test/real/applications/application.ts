@@ -16,9 +16,9 @@ export interface Application {
   /** After it: accounts and repositories, as the application's manual makes them. */
   readonly setUp: (scene: Scene) => Promise<unknown>;
   readonly probes: readonly Probe[];
-  /** Its data on a node. For a stack, below `$copy`: a snapshot of the node's copy of its volume. */
+  /** Its data: for a stack below `$copy`, a snapshot of the node's copy of its volume. A service's volume has the full path. */
   readonly folder: string;
-  readonly stack?: string;
+  readonly volume: string;
   /** The application's own check. It runs in a copy of the folder, because some checks write or repair. */
   readonly check: string;
   /** Runs on the client, in an empty folder: a new user fetches the data. */
@@ -73,7 +73,7 @@ export const probeOf = ({ name, write, list, isAppendOnly, volume }: Scripts): P
   return probe;
 };
 
-export const checkOf = ({ name, folder, stack, check, fetch }: Application): WorkProbe => ({
+export const checkOf = ({ name, folder, volume, check, fetch }: Application): WorkProbe => ({
   name,
   watch: (site) => async () => {
     const run = (host: string, script: string): Promise<readonly string[]> =>
@@ -81,7 +81,9 @@ export const checkOf = ({ name, folder, stack, check, fetch }: Application): Wor
         () => [],
         ({ message }: Error) => [`${name} on ${host}: ${message}`],
       );
-    const onNodes = site.nodes.map((node) => run(node, onNode(`cp -a ${folder} copy; cd copy\n${check}`, stack)));
+    const source = folder.startsWith('/') ? `$copy${folder}` : folder;
+    const script = inCopy(`${inEmptyFolder}\ncp -a ${source} copy; cd copy\n${check}`, volume);
+    const onNodes = site.nodes.map((node) => run(node, script));
     return (await Promise.all([...onNodes, run('client', `${inEmptyFolder}\n${fetch}`)])).flat();
   },
 });

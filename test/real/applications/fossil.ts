@@ -31,6 +31,7 @@ export const fossil: Application = {
   setUp: async (scene) => scene.admin.on((await scene.roles()).active, 'runuser -u www-data -- sh -c "$1"', addUser),
   probes: [commits],
   folder,
+  volume: 'web',
   check: `HOME=$PWD fossil test-integrity -R notes.fossil >../output; tail -n 2 ../output | tr '\\r' '\\n' | tail -n 2
 grep -q ' 0 errors' ../output; grep -q 'integrity-check: ok' ../output`,
   fetch: clone,

@@ -34,6 +34,7 @@ export const radicale: Application = {
     ),
   probes: [events],
   folder,
+  volume: 'web',
   check: 'radicale --verify-storage --logging-level error --storage-filesystem-folder "$PWD"',
   fetch: cadaver('ls'),
 };

@@ -26,6 +26,7 @@ export const subversion: Application = {
   },
   probes: [commits],
   folder,
+  volume: 'svn',
   check: 'svnadmin verify -q .',
   fetch: `svn checkout -q ${url}; svn log ${url} >log`,
 };
