@@ -64,7 +64,7 @@ const ceilings: readonly (readonly [string, number, () => number])[] = [
     6,
     () => matches(`${onNodes}/usr/(local/lib/relais|lib/ocf|sbin)/`, 'test/machines/fence-devices.txt'),
   ],
-  ['daemons', 29, () => matches('Restart=always', 'src/subjects/*.ts', ':!*.test.ts')],
+  ['daemons', 30, () => matches('Restart=always', 'src/subjects/*.ts', ':!*.test.ts')],
   [
     're-exports above the subjects',
     0,

@@ -24,6 +24,7 @@ const subjectOrder = [
   ...['visitors', 'provider', 'address', 'hand-over', 'uploads', 'arbiter', 'database', 'packaged', 'updates', 'sizes'],
   ...['sessions', 'fencing', 'program-data', 'compose', 'valkey', 'node-key', 'sqlite', 'offsite', 'setup', 'firewall'],
   ...[
+    'answers',
     'current',
     'volume',
     'volume-versions',

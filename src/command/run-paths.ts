@@ -23,6 +23,7 @@ export const runPaths = {
   workers: '/run/relais-workers',
 
   // Data
+  answers: '/run/relais-answers',
   behind: '/run/relais-behind',
   current: '/run/relais-current',
   database: '/run/relais-database',

@@ -2,7 +2,7 @@
 
 /** What follows `relais-` in the names of units, drop-ins and settings of web servers, in this version or an earlier one. */
 const words =
-  `accept acme backup behind beside cache certificates conntrack current database door drill due etcd files firewall garbd gate hand-over job jobs
+  `accept acme answers backup behind beside cache certificates conntrack current database door drill due etcd files firewall garbd gate hand-over job jobs
 lease long-names mail-certificate metrics migrate move name notify offsite outage owners packages ports priority programs rehearsal rejoin release restore rollback serving
 sessions setup sizes stack sync tunnel updates valkey visitors volume`.split(/\s+/);
 

@@ -5,6 +5,7 @@
 
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import { address } from './address/address.ts';
+import { answers } from './answers/answers.ts';
 import { arbiter } from './arbiter/arbiter.ts';
 import { stacks } from './compose/stacks.ts';
 import { current } from './current/current.ts';
@@ -66,6 +67,7 @@ const byName = {
   door,
   sessions,
   valkey,
+  answers,
   database,
   sizes,
   backups,

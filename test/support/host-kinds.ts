@@ -10,7 +10,7 @@ import * as postgresql from '../../src/subjects/database/postgresql/elements.ts'
 import { volumePackages } from '../../src/subjects/volume/names.ts';
 import { isAll } from '../real/extent.ts';
 
-const withPhpAndFiles = [...clusterPackages, 'php-fpm', 'syncthing', 'sqlite3', 'python3', 'perl'];
+const withPhpAndFiles = [...clusterPackages, 'php-fpm', 'syncthing', 'sqlite3', 'python3', 'perl', 'iptables'];
 const withDatabase = [...withPhpAndFiles, qdevicePackage, qnetdPackage, 'zstd'];
 const withMariadb = [...withDatabase, ...mariadb.packages, ...mariadb.votePackages, 'php-mysql'];
 const withPostgresql = [...withDatabase, ...postgresql.packages, ...postgresql.storePackages, 'php-pgsql'];

@@ -8,7 +8,7 @@ from relais.system.process import run
 WITH_HTTP = ("current.service", "postgresql.watch.daemon", "compose.health.watch")
 WITHOUT_HTTP = (
     *("address.service", "visitors.service", "websites.health.watch", "mariadb.watch.daemon"),
-    *("compose.unit", "compose.isolation.daemon"),
+    *("compose.unit", "compose.isolation.daemon", "answers.service"),
 )
 
 

@@ -91,6 +91,46 @@ it('a session is on the other node as soon as a page has changed it, whichever n
   await arrives('one', 'anna', 'basket|i:2;');
 });
 
+/** Plays PHP, and the program that holds its answers. The last argument is the process of the other node. */
+const answering = `import itertools, json, os, signal, sys
+from contextlib import closing
+from pathlib import Path
+from relais.answers.sessions import Sessions
+top, other = Path(sys.argv[1]), int(sys.argv[2])
+sessions, nodes = Sessions("one", f"{top}/one/sessions", f"{top}/one/state.socket"), {"one", "two"}
+here, there = (top / node / "sessions/sess_held" for node in ("one", "two"))
+
+def is_confirmed(tenths):
+    with closing(sessions.follow(nodes)) as confirmations:
+        return any(each >= nodes for each in itertools.islice(confirmations, tenths))
+
+def has_arrived(text):
+    here.write_text(text)
+    return is_confirmed(300) and there.read_text() == text
+
+seen = {"arrived": sum(has_arrived(f"basket|i:{count};") for count in range(200))}
+os.kill(other, signal.SIGSTOP)
+try:
+    seen["without a change"] = is_confirmed(1)
+    here.write_text("late")
+    seen["stalled"] = [is_confirmed(3), is_confirmed(3)]
+finally:
+    os.kill(other, signal.SIGCONT)
+seen["resumed"] = is_confirmed(300) and there.read_text()
+here.write_text("late")
+here.unlink()
+seen["after a logout"] = is_confirmed(300) and there.exists()
+print(json.dumps(seen))`;
+
+it('an answer may leave when the other node has the session, and no sooner', () => {
+  const { stdout, stderr } = spawnSync('python3', ['-Bc', answering, folder, String(running.get('two')?.pid)]);
+  expect(String(stderr)).toBe('');
+  expect(JSON.parse(String(stdout))).toEqual({
+    ...{ arrived: 200, 'without a change': true },
+    ...{ stalled: [false, false], resumed: 'late', 'after a logout': false },
+  });
+});
+
 it('pages that follow each other fast never get an older session back', async () => {
   for (let count = 1; count <= 300; count++) {
     expect(contentOn('one', 'fast') ?? String(count - 1)).toBe(String(count - 1));

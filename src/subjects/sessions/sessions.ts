@@ -1,7 +1,7 @@
 /**
  * PHP's sessions are on every node, so that visitors stay logged in wherever they are served. The session files themselves are copied, for these reasons:
  * with `session.save_handler = redis`, programs that set another folder for their sessions have none at all, and each page ends with an error while
- * the server on its node is only a copy. Files need no setting of PHP, and a page never waits for another node.
+ * the server on its node is only a copy. Files need no setting of PHP.
  */
 import { entryPoint } from '../../command/node-package.ts';
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
@@ -11,12 +11,10 @@ import { assistants, emptyInventory } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
 import { beforeMove } from './before-move.ts';
 import { phpPlace } from './php-place.ts';
-import { sessionsPort, sessionsUnit } from './session-names.ts';
+import { sessionsFolder as folder, sessionsPort, sessionsUnit } from './session-names.ts';
 import { status } from './status.ts';
 
 const program = '/usr/local/lib/relais/sessions';
-/** The folder of Debian's PHP. */
-const folder = '/var/lib/php/sessions';
 
 const addressesOf = ({ address, links }: Pick<NodeConfig, 'address' | 'links'>): readonly string[] => [
   ...new Set([address, ...links]),

@@ -69,7 +69,8 @@ export const judgeServersBefore = (seen: readonly Before[], place: Place): reado
 };
 
 /** relais's program on the nodes and the servers themselves send these: src/node/relais/valkey/. */
-const neededCommands = /^(auth|client|config|failover|info|mget|mset|ping|psync|replconf|replicaof|save|select|wait)$/i;
+const neededCommands =
+  /^(auth|client|config|failover|info|mget|mset|ping|psync|replconf|replicaof|role|save|select|spublish|wait)$/i;
 
 export const valkeyCommands: Check = {
   id: 'valkey-commands',

@@ -41,8 +41,12 @@ last=$(ask 'SELECT last_value FROM entries_id_seq')
 until [ "$(ask "SELECT last_value > $last + 1 OR EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep')
   FROM entries_id_seq")" = t ]; do sleep 0.2; done`;
 
-/** An asynchronous standby is usually only a millisecond behind, so a plain power cut would rarely cost it a row. */
+/** Each probe of CI's story writes once in that time. */
+const stallCopies = "systemctl kill --signal=STOP relais-sessions.service 'relais-stack-link-*' && sleep 2.2";
+
+/** An asynchronous copy is usually only a millisecond behind, so a plain power cut would rarely cost it a row, a login or a key. */
 export const powerCutWithLag = powerCutAfter(async ({ admin, nodes }, active) => {
+  await admin.on(active, stallCopies);
   await admin.on(active, stallReplication, nodes.find((node) => node !== active) ?? '');
 });
 

@@ -2,7 +2,7 @@
 import { inFolder, shopPages } from '../../real/differential/sites.ts';
 import { logins } from '../../support/probes/logins.ts';
 import { mirroredProbes } from '../../support/probes/mirrored.ts';
-import { syncedFolder } from '../../support/probes/probe.ts';
+import { type Probe, syncedFolder } from '../../support/probes/probe.ts';
 import { stackProbes, stackSite } from '../../support/probes/stack.ts';
 import { databaseName, rowsIn } from '../../support/probes/tables.ts';
 import { uploads } from '../../support/probes/uploads.ts';
@@ -11,13 +11,16 @@ import { siteName } from '../../support/probes/work/work-probe.ts';
 import { pagesIn, type Site } from '../site.ts';
 import { appService, appVolumes, dataServices } from './php-stack.ts';
 
+/** Its power cut hits one of two running nodes. */
+const losingNothing = (probe: Probe): Probe => ({ ...probe, mayLoseMs: 0 });
+
 const ofShop = {
   copied: [rowsIn.mariadb, uploads, logins],
-  mirrored: [rowsIn.mariadb, { ...uploads, mayLoseMs: 0 }, logins],
+  mirrored: [rowsIn.mariadb, ...[uploads, logins].map(losingNothing)],
 };
 const ofStack = {
   copied: Object.values(stackProbes),
-  mirrored: Object.values({ ...stackProbes, uploads: mirroredProbes.uploads }),
+  mirrored: Object.values({ ...stackProbes, uploads: mirroredProbes.uploads }).map(losingNothing),
 };
 
 /** In a move, this runs before PostgreSQL has arrived. */

@@ -45,6 +45,7 @@ export const probesOf: Readonly<Record<SubjectName, Probes | 'no data'>> = {
   door: [delegatedName],
   sessions: [logins],
   valkey: [valkey, stackProbes.valkey],
+  answers: [logins, valkey],
   database: [rowsIn.mariadb, stackProbes.rows],
   siteUsers: [siteUsers],
   sizes: 'no data',

@@ -122,13 +122,29 @@ class Sender:
         self.node, self.name, self.addresses, self.port = node, name, addresses, port
         # The sessions to send, each with more for the head of its frame.
         self.waiting: dict[str, Head] = {}
-        self.unanswered = 0
+        self.sent = self.answered = 0
+        # Each call of `confirm`, with the number of the last frame that it waits for. None until that is sent.
+        self.askers: dict[asyncio.Event, int | None] = {}
         self.news = asyncio.Event()
         self.since, self.why = time.time(), "not tried yet"
 
     def add(self, name: str) -> None:
         self.waiting[name] = {}
         self.news.set()
+
+    async def confirm(self) -> None:
+        """Returns when the other node has all that was added before."""
+        self.askers[done := asyncio.Event()] = None
+        self.news.set()
+        try:
+            await done.wait()
+        finally:
+            del self.askers[done]
+
+    def tell_askers(self) -> None:
+        for done, frame in self.askers.items():
+            if frame is not None and frame <= self.answered:
+                done.set()
 
     async def run(self) -> None:
         while True:
@@ -160,7 +176,8 @@ class Sender:
             name: {"over": theirs.copies[name].time if name in theirs.copies else None}
             for name in better_here(self.node.holdings(), theirs)
         }
-        self.unanswered = 0
+        self.sent = self.answered = 0
+        self.askers = dict.fromkeys(self.askers)
         self.note("")
         batches, answers = Batches(writer), asyncio.ensure_future(self.count_answers(reader))
         try:
@@ -168,6 +185,8 @@ class Sender:
                 while self.waiting:
                     name = next(iter(self.waiting))
                     await self.send(batches, name, self.waiting.pop(name))
+                self.askers = {done: self.sent if frame is None else frame for done, frame in self.askers.items()}
+                self.tell_askers()
                 self.news.clear()
                 news = asyncio.ensure_future(self.news.wait())
                 await asyncio.wait([answers, news], return_when=asyncio.FIRST_COMPLETED)
@@ -187,11 +206,12 @@ class Sender:
             await send_frame(writer, {**head, "ended": True})
         else:
             return
-        self.unanswered += 1
+        self.sent += 1
 
     async def count_answers(self, reader: asyncio.StreamReader) -> None:
         while answers := await reader.read(4096):
-            self.unanswered -= len(answers)
+            self.answered += len(answers)
+            self.tell_askers()
         raise OSError("the connection ended")
 
 

@@ -8,6 +8,7 @@ import ssl
 import sys
 import time
 from contextlib import suppress
+from functools import partial
 from pathlib import Path
 
 from relais.contracts.sessions import Settings, State
@@ -50,6 +51,7 @@ async def replicate() -> None:
     following = asyncio.ensure_future(pass_on(changes, folder, senders))
     loop.add_signal_handler(signal.SIGTERM, stopping.set)
     server, trusted = await listen(node, port)
+    confirming = await asyncio.start_unix_server(partial(confirm, changes, folder, senders), f"{STATE}.socket")
     keeping = asyncio.ensure_future(keep_on_disk(folder, stopping))
     tasks = [keeping, following, *(asyncio.ensure_future(sender.run()) for sender in senders)]
     while not (stopping.is_set() or inputs.has_changed() or any(task.done() for task in tasks)):
@@ -63,6 +65,7 @@ async def replicate() -> None:
             server.close()
             server, trusted = await listen(node, port)
     server.close()
+    confirming.close()
     following.cancel()
     stopping.set()
     await keeping
@@ -95,10 +98,33 @@ async def pass_on(changes: Changes, folder: Folder, senders: list[Sender]) -> No
             await news.wait()
         finally:
             loop.remove_reader(changes.file)
-        for name in changes.read(folder):
-            for sender in senders:
-                sender.add(name)
+        add_changes(changes, folder, senders)
         await asyncio.sleep(BATCH_S)
+
+
+def add_changes(changes: Changes, folder: Folder, senders: list[Sender]) -> None:
+    for name in changes.read(folder):
+        for sender in senders:
+            sender.add(name)
+
+
+async def confirm(
+    changes: Changes, folder: Folder, senders: list[Sender], reader: asyncio.StreamReader, writer: asyncio.StreamWriter
+) -> None:
+    """For answers/sessions.py. It sends a line of nodes, and gets each back as a line when that has all sessions."""
+
+    async def tell(sender: Sender) -> None:
+        await sender.confirm()
+        writer.write(f"{sender.name}\n".encode())
+
+    pending: list[asyncio.Future[None]] = []
+    with suppress(OSError, asyncio.CancelledError):
+        while names := (await reader.readline()).decode().split():
+            add_changes(changes, folder, senders)
+            pending = [asyncio.ensure_future(tell(each)) for each in senders if each.name in names]
+    for each in pending:
+        each.cancel()
+    writer.close()
 
 
 async def keep_on_disk(folder: Folder, stopping: asyncio.Event) -> None:
@@ -131,7 +157,7 @@ async def keep_on_disk(folder: Folder, stopping: asyncio.Event) -> None:
 def report(senders: list[Sender]) -> None:
     """For relais status."""
     state: State = {
-        each.name: {"since": int(each.since), "why": each.why, "waiting": len(each.waiting) + each.unanswered}
+        each.name: {"since": int(each.since), "why": each.why, "waiting": len(each.waiting) + each.sent - each.answered}
         for each in senders
     }
     write_file(STATE, json.dumps(state), is_durable=False)

@@ -1,4 +1,4 @@
-"""Sends packets through the queue in which volume/hold.py holds them. Each function raises Failed.
+"""Sends packets through the queue in which held_packets.py holds them. Each function raises Failed.
 
 The rules are those of iptables, because not every kernel has the statement `queue` of nftables.
 """
@@ -18,27 +18,29 @@ def of_bridge(bridge: str) -> Matches:
     return {"iptables": [f"INPUT -i {bridge}", f"FORWARD -i {bridge} ! -o {bridge}"]}
 
 
-def of_addresses(addresses: Iterable[str]) -> Matches:
+def of_addresses(addresses: Iterable[str], chain: str = "OUTPUT") -> Matches:
+    """A verdict ends a chain. So a second queue for the same address needs another one."""
     matches: dict[str, list[str]] = {}
     for address in addresses:
         tool, length = ("ip6tables", 128) if ":" in address else ("iptables", 32)
-        matches.setdefault(tool, []).extend(f"OUTPUT -s {address}/{length} -p {each}" for each in ("tcp", "udp"))
+        matches.setdefault(tool, []).extend(f"{chain} -s {address}/{length} -p {each}" for each in ("tcp", "udp"))
     return matches
 
 
-def keep(queue: int, matches: Matches) -> None:
-    """Safe to repeat."""
-    chain = f"relais-volume-{queue}"
+def keep(queue: int, matches: Matches, *options: str) -> None:
+    """Safe to repeat. `options` are those of NFQUEUE in iptables-extensions(8)."""
+    chain = f"relais-hold-{queue}"
     for tool, own in matches.items():
         present = run(f"{tool}-save", "-t", "mangle")
         missing = [f"-I {each} -j {chain}" for each in own if f"-A {each} -j {chain}\n" not in present]
         if missing or f"-A {chain} -j NFQUEUE" not in present:
             passes = f"-A {chain} -p tcp --tcp-flags FIN,PSH NONE -m length --length 0:{HEADERS[tool]} -j RETURN"
-            load(tool, [f":{chain} -", passes, f"-A {chain} -j NFQUEUE --queue-num {queue}", *missing])
+            waits = " ".join((f"-A {chain} -j NFQUEUE --queue-num {queue}", *options))
+            load(tool, [f":{chain} -", passes, waits, *missing])
 
 
 def end(queue: int) -> None:
-    chain = f"relais-volume-{queue}"
+    chain = f"relais-hold-{queue}"
     for tool in HEADERS:
         lines = run(f"{tool}-save", "-t", "mangle", codes=(0, 1)).splitlines()
         if any(line.startswith(f":{chain} ") for line in lines):

@@ -59,6 +59,7 @@ def held_port(port: int | str) -> str:
 
 
 # ---- Data ----
+ANSWERS = "/run/relais-answers"
 # A mark for each kind of data in which this node may be behind.
 BEHIND = "/run/relais-behind"
 CURRENT = "/run/relais-current"

@@ -5,13 +5,13 @@ import select
 from ctypes import byref, c_uint32, c_uint64
 from typing import Any
 
-CS_OK, CS_DISPATCH_ALL = 1, 2
+CS_OK, CS_ERR_TRY_AGAIN, CS_DISPATCH_ALL = 1, 6, 2
 CS_TRACK_CURRENT, CS_TRACK_CHANGES = 1, 2
 NOTIFY = ctypes.CFUNCTYPE(None, c_uint64, c_uint32, c_uint64, c_uint32, ctypes.POINTER(c_uint32))
 
 
 class Quorum:
-    """All methods raise OSError when Corosync does not run."""
+    """All methods raise OSError when Corosync does not run, and BlockingIOError while it forms a membership."""
 
     def __init__(self) -> None:
         self.library = ctypes.CDLL("libquorum.so.5")
@@ -44,4 +44,4 @@ class Quorum:
     def call(self, name: str, *arguments: object) -> None:
         answer = getattr(self.library, f"quorum_{name}")(*arguments)
         if answer != CS_OK:
-            raise OSError(f"quorum_{name}: error {answer}")
+            raise (BlockingIOError if answer == CS_ERR_TRY_AGAIN else OSError)(f"quorum_{name}: error {answer}")
