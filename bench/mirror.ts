@@ -51,6 +51,7 @@ services:
     ...pagesIn('shop', probes),
     'shop/index.html': 'x'.repeat(4000),
     'shop/read.php': page("echo str_repeat(md5('x'), 125);"),
+    'shop/login.php': page("session_start(); $_SESSION['at'] = microtime();"),
     'shop/upload.php': page(`file_put_contents("$top/" . mt_rand(0, 99), random_bytes(100000));`),
     'shop/commit.php': page(`$db = new PDO("sqlite:$top/bench.db");
 $db->exec('PRAGMA journal_mode = WAL; CREATE TABLE IF NOT EXISTS t (n); INSERT INTO t VALUES (1)');`),
@@ -78,6 +79,7 @@ const measureRates = async (scene: Scene, way: string): Promise<void> => {
   const kinds = [
     ['a static page, 16 clients', 'index.html', 16],
     ['a page of PHP that writes nothing, 16 clients', 'read.php', 16],
+    ['a page that begins a session, 4 clients', 'login.php', 4],
     ['a file of 100 kB, 1 client', 'upload.php', 1],
     ['a commit of SQLite, 1 client', 'commit.php', 1],
   ] as const;

@@ -1,6 +1,6 @@
 /**
- * `npm run demo`: the same shop on a cluster of relais and on one as in tutorials. Visitors order in both while the machines fail, and
- * the orders are counted at the end.
+ * `npm run demo`: the same shop on a cluster of relais and on one as in tutorials. Visitors order and upload in both while the machines fail,
+ * and what is missing is counted.
  */
 import { spawn } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
@@ -18,11 +18,12 @@ import { LabError } from '../src/extras/lab/lab.ts';
 import { readLab } from '../src/extras/lab/lab-folder.ts';
 import { isLabName } from '../src/extras/lab/lab-names.ts';
 import type { Report } from '../src/progress/progress.ts';
+import { volumeAttribute } from '../src/subjects/address/address-resource.ts';
 import { faults, tryFault } from './demo/faults.ts';
 import { createHosts, type DemoHosts, example, findOtherLab } from './demo/hosts.ts';
 import { both, DemoFailure, type Log, openLog, phase, root, say, seconds } from './demo/narrate.ts';
 import type { Pair } from './demo/pair.ts';
-import { printTable, type Row } from './demo/table.ts';
+import { lacksSomething, printTable, type Row } from './demo/table.ts';
 import { isTutorialWhole, restartReplication, setUpTutorial, tutorialHosts } from './demo/tutorial.ts';
 import { shopName } from './demo/visitors.ts';
 
@@ -46,15 +47,20 @@ const place = { name, copy: path.join(folder, name) };
 const interruption = new AbortController();
 const { signal } = interruption;
 
+/** A node gets this attribute when its copy of the volume is complete. */
+const isWhole = `${galera.isWhole} && [ "$(crm_attribute -q -G -l reboot -n ${volumeAttribute('web')})" = 1 ]`;
+
 const demo = async (log: Log): Promise<void> => {
-  say('The same shop with a database, twice: on two machines with relais, and on two set up as in a good tutorial.');
-  say(`Visitors order in both while the machines fail. The output of all commands: ${log.file}\n`);
+  say(
+    'The same shop with a database and uploads, twice: on two machines with relais, and on two set up as in a good tutorial.',
+  );
+  say(`Visitors use both while the machines fail. The output of all commands: ${log.file}\n`);
   const { lab, file, relaisIp, tutorialIp } = await startMachines(log);
   const only = (...names: readonly string[]) => ({
     ...lab,
     hosts: lab.hosts.filter((host) => names.includes(host.name)),
   });
-  const ours = { lab: only('web1', 'web2'), ip: relaisIp, signal, isWhole: galera.isWhole };
+  const ours = { lab: only('web1', 'web2'), ip: relaisIp, signal, isWhole };
   const theirs = { lab: only(...tutorialHosts), ip: tutorialIp, signal, isWhole: isTutorialWhole };
   await phase(`relais apply ${file}, and the tutorials' commands`, signal, () =>
     both(apply(file, log), setUpTutorial(theirs, path.join(root, example, 'site'))),
@@ -62,13 +68,13 @@ const demo = async (log: Log): Promise<void> => {
   const [relais, tutorial] = await orderDuringFaults(ours, theirs);
   const url = await startPage(file);
   say(
-    `\nVisitors sent ${entriesPerSecond} orders a second. An order is lost if the shop confirmed it, and lacks it after the repair.\n`,
+    `\nVisitors sent ${entriesPerSecond} orders and uploads a second. Missing: confirmed, but not in the shop at the end of the fault.\n`,
   );
   say(printTable(relais, tutorial));
   say(`
-The tutorials' cluster has Corosync's default timings, no quorum and no fencing. Its MariaDB replicates in both
-directions. This shop only adds rows, which can be merged after a split brain. Two changes of one row, such as the
-stock of an item, can't.
+The tutorials' cluster has Corosync's default timings, no quorum and no fencing. Its MariaDB and lsyncd replicate
+in both directions. This shop only adds rows and files, which can be merged after a split brain. Two changes of one
+row, such as the stock of an item, can't. In containers, relais's DRBD runs in a second kernel, which slows it down.
 
 The demo took ${seconds(performance.now())}. The machines keep running, so you can look around:
   curl --resolve ${shopName}:80:${relaisIp} http://${shopName}/orders.php      (the tutorials' shop: ${tutorialIp})
@@ -78,7 +84,7 @@ To remove them: bin/relais lab down --name ${name}
 
 The cluster in your browser (the address works once; for a new one: bin/relais web ${file}):
   ${url}`);
-  if (relais.some(({ lost }) => lost > 0)) throw new DemoFailure('the cluster of relais lost orders');
+  if (relais.some(lacksSomething)) throw new DemoFailure('the cluster of relais lacked orders or uploads');
   if (relais.some(({ isSplit }) => isSplit)) throw new DemoFailure('the cluster of relais had a split brain');
 };
 

@@ -1,6 +1,6 @@
 /** The demo's table counts what visitors were told, and what the shop has at the end. */
 import { expect, it } from 'vitest';
-import { describeSides, longestGapMs, printTable } from '../scripts/demo/table.ts';
+import { describeSides, lacksSomething, longestGapMs, printTable } from '../scripts/demo/table.ts';
 
 const orders = [-9000, 1200, 4200, 5200].map((confirmedMs) => ({ confirmedMs }));
 
@@ -16,7 +16,17 @@ it('says what each side of a cut has seen', () => {
   expect(describeSides(sides).join('\n')).toMatch(/one placed 2 .* lacked 3 .*\n.*two placed 3 .* no list/);
 });
 
-it('prints each pair in its own columns', () => {
-  const row = { title: 'Link cut', gapMs: 3000, confirmed: 9, lost: 0, isSplit: false, story: [] };
-  expect(printTable([row], [{ ...row, lost: 2, isSplit: true }])).toMatch(/3\.0 s +0 of 9 +no +3\.0 s +2 of 9 +yes$/);
+const whole = { orders: { confirmed: 9, missing: 0 }, uploads: { confirmed: 8, missing: 0 } };
+const short = { ...whole, uploads: { confirmed: 8, missing: 2 } };
+const row = { title: 'Link cut', gapMs: 3000, during: whole, after: whole, isSplit: false, story: [] };
+
+it('prints each pair in its own line', () => {
+  expect(printTable([row], [{ ...row, during: short, isSplit: true }])).toMatch(
+    /relais +3\.0 s +0 of 9 +0 of 8 +no\n.*tutorials +3\.0 s +0 of 9 +2 of 8 +yes$/,
+  );
+});
+
+it('also counts what comes back with the repair', () => {
+  const rows = [row, { ...row, during: short }, { ...row, after: short }];
+  expect(rows.map(lacksSomething)).toEqual([false, true, true]);
 });

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../relais.schema.json
-# A small shop with its database on two machines.
+# A small shop with its database and uploads on two machines.
 cluster: shop
 nodes:
   web1: 192.168.78.133
@@ -10,6 +10,7 @@ services:
   web:
     address: 192.168.78.139/24
     database: { engine: mariadb, names: [shop] } # the same orders on both machines
+    sync: [/var/www/uploads] # and the same files
     apache:
       packages: [php-mysql]
       sites:

@@ -1,12 +1,12 @@
-/** Causes a fault on a pair while visitors order, repairs it, and counts the orders. */
+/** Causes a fault on a pair while visitors order and upload, repairs it, and counts what is missing. */
 import { setTimeout as pass } from 'node:timers/promises';
 import { dropFrom, hearAll } from '../../bench/failover/database-faults.ts';
 import { powerCut } from '../../bench/failover/faults.ts';
 import { saveSetUp, tutorial } from '../../bench/failover/setups.ts';
 import { DemoFailure } from './narrate.ts';
 import { awaitWhole, findHolders, namesOf, type Pair } from './pair.ts';
-import { describeSides, longestGapMs, type Row, type Side } from './table.ts';
-import { findLost, orderAt, startVisitors } from './visitors.ts';
+import { type Count, type Counts, describeRepair, describeSides, longestGapMs, type Row, type Side } from './table.ts';
+import { findMissing, type Kind, kinds, orderAt, startVisitors } from './visitors.ts';
 
 export interface DemoFault {
   /** With a number, it is the visitor's name in the form. */
@@ -46,28 +46,43 @@ export const faults: readonly DemoFault[] = [
 /** The pair is healthy before and afterwards. */
 export const tryFault = async ({ mark, title, cause, repair }: DemoFault, pair: Pair): Promise<Row> => {
   const active = await awaitWhole(pair);
-  const visitors = startVisitors(pair, mark);
-  const awaitOrder = async (when: string): Promise<void> => {
-    if (!(await visitors.awaitOrder(60_000))) throw new DemoFailure(`the shop at ${pair.ip} accepts no orders ${when}`);
+  const visitors = { orders: startVisitors(pair, 'orders', mark), uploads: startVisitors(pair, 'uploads', mark) };
+  const stop = () => Promise.all(kinds.map((kind) => visitors[kind].stop()));
+  const awaitNext = async (when: string): Promise<void> => {
+    for (const kind of kinds)
+      if (!(await visitors[kind].awaitNext(60_000)))
+        throw new DemoFailure(`the shop at ${pair.ip} accepts no ${kind} ${when}`);
+  };
+  const count = async (kind: Kind, sides: readonly Side[], patienceS: number): Promise<Count> => {
+    const ofSides = kind === 'orders' ? sides.flatMap((side) => side.confirmed) : [];
+    const confirmed = [...visitors[kind].acknowledged.map(({ number }) => number), ...ofSides];
+    const missing = await findMissing(pair, { kind, mark, confirmed }, patienceS);
+    return { confirmed: confirmed.length, missing: missing.length };
+  };
+  const countAll = async (sides: readonly Side[], patienceS: number): Promise<Counts> => {
+    const [orders, uploads] = await Promise.all([
+      count('orders', sides, patienceS),
+      count('uploads', sides, patienceS),
+    ]);
+    return { orders, uploads };
   };
   try {
-    await awaitOrder('even without a fault');
+    await awaitNext('even without a fault');
     await saveSetUp(pair.lab);
     await pass(2000, undefined, { signal: pair.signal });
     const beganMs = performance.now();
     const sides = await cause(pair, active, mark);
-    const holders = await findHolders(pair);
+    const [during, holders] = [await countAll(sides, 0), await findHolders(pair)];
     await repair(pair, active);
     await awaitWhole(pair);
-    await awaitOrder('after the repair');
-    const gapMs = longestGapMs(visitors.acknowledged, beganMs, performance.now());
-    await visitors.stop();
-    const orders = [...visitors.acknowledged.map(({ number }) => number), ...sides.flatMap((side) => side.confirmed)];
-    const story = [describeHolders(holders, active), ...describeSides(sides)];
-    const lost = await findLost(pair, mark, orders);
-    return { title, gapMs, confirmed: orders.length, lost: lost.length, isSplit: holders.length > 1, story };
+    await awaitNext('after the repair');
+    const gapMs = longestGapMs(visitors.orders.acknowledged, beganMs, performance.now());
+    await stop();
+    const after = await countAll(sides, 30);
+    const story = [describeHolders(holders, active), ...describeSides(sides), describeRepair(after)];
+    return { title, gapMs, during, after, isSplit: holders.length > 1, story };
   } finally {
-    await visitors.stop();
+    await stop();
   }
 };
 

@@ -3,16 +3,18 @@ import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { readConfig } from '../../src/config/read-config.ts';
 import { readOutline } from '../../src/config/read-outline.ts';
+import { openEngine } from '../../src/extras/lab/choose-engine.ts';
 import { downLab } from '../../src/extras/lab/down-lab.ts';
 import { defaultRelease, type Lab, LabError } from '../../src/extras/lab/lab.ts';
 import { readLab } from '../../src/extras/lab/lab-folder.ts';
 import { planFromOutline } from '../../src/extras/lab/lay-out.ts';
-import { raiseLab } from '../../src/extras/lab/raise-lab.ts';
+import { giveSecondKernels, raiseLab } from '../../src/extras/lab/raise-lab.ts';
+import { secondKernelPackages } from '../../src/extras/lab/second-kernel/second-kernel.ts';
 import { arbiterState } from '../../src/plan/arbiter-state.ts';
 import { desiredState } from '../../src/plan/desired.ts';
 import type { Report } from '../../src/progress/progress.ts';
 import { DemoFailure, root } from './narrate.ts';
-import { tutorialHosts } from './tutorial.ts';
+import { tutorialHosts, tutorialPackages } from './tutorial.ts';
 
 export const example = path.join('examples', 'shop');
 const exampleFile = path.join(example, 'relais.yaml');
@@ -61,9 +63,14 @@ const createFrom = async (file: string, name: string, report: Report, signal: Ab
   const elements = [...desiredState(config).nodes.values(), ...arbiterState(config).nodes.values()].flatMap((each) => [
     ...each.values(),
   ]);
-  const packages = [...new Set(elements.flatMap((each) => (each.kind === 'packages' ? each.names : [])))].toSorted();
+  const ofRelais = elements.flatMap((each) => (each.kind === 'packages' ? each.names : []));
+  const packages = [...new Set([...ofRelais, ...secondKernelPackages, ...tutorialPackages])].toSorted();
   const hosts = [...plan.hosts, ...tutorialHosts.map((host, index) => ({ name: host, addresses: [at(33 + index)] }))];
-  return { lab: await raiseLab({ ...plan, hosts, packages }, report, signal), file, relaisIp, tutorialIp: at(39) };
+  const lab = await raiseLab({ ...plan, hosts, packages }, report, signal);
+  // With `volumes` in the plan, the other three would boot one, too.
+  const nodes = lab.hosts.filter((host) => config.nodes.some((node) => node.name === host.name));
+  await giveSecondKernels(await openEngine(lab.engine), nodes, report, signal);
+  return { lab, file, relaisIp, tutorialIp: at(39) };
 };
 
 /** Moves the example to a private network that is seldom used. @returns the file */

@@ -1,13 +1,21 @@
-/** The demo's result: for each fault and each pair, how long no order was confirmed, and how many orders were lost. */
+/** The demo's result: for each fault and each pair, how long no order was confirmed, and what was missing. */
 import type { Entry } from '../../src/extras/drills/entries.ts';
+
+/** What the shop has confirmed, and how much of that its list lacks. */
+export interface Count {
+  readonly confirmed: number;
+  readonly missing: number;
+}
+
+export type Counts = Readonly<Record<'orders' | 'uploads', Count>>;
 
 /** One fault on one pair. */
 export interface Row {
   readonly title: string;
   readonly gapMs: number;
-  readonly confirmed: number;
-  /** Confirmed orders that the shop does not show after the repair. */
-  readonly lost: number;
+  /** At the end of the fault, and after the repair. */
+  readonly during: Counts;
+  readonly after: Counts;
   /** Both machines had the address. */
   readonly isSplit: boolean;
   /** What happened, in sentences. */
@@ -36,18 +44,30 @@ export const describeSides = (sides: readonly Side[]): readonly string[] =>
     return `${placed}. Their list ${length === 0 ? 'had them all' : `lacked ${length} confirmed ones`}.`;
   });
 
+export const describeRepair = ({ orders, uploads }: Counts): string =>
+  orders.missing + uploads.missing === 0
+    ? 'After the repair, nothing was missing.'
+    : `After the repair, ${orders.missing} orders and ${uploads.missing} uploads were still missing.`;
+
+export const lacksSomething = ({ during, after }: Row): boolean =>
+  [during, after].some(({ orders, uploads }) => orders.missing + uploads.missing > 0);
+
 export const printTable = (relais: readonly Row[], tutorial: readonly Row[]): string => {
-  const heads = ['no orders for', 'orders lost', 'split brain'];
   const lines = [
-    ['', 'with relais', '', '', 'as in tutorials'],
-    ['', ...heads, ...heads],
-    ...relais.map((row, at) => [row.title, ...cellsOf(row), ...cellsOf(tutorial[at])]),
+    ['', '', 'no orders for', 'orders missing', 'uploads missing', 'split brain'],
+    ...relais.flatMap((row, at) => [
+      [row.title, 'with relais', ...cellsOf(row)],
+      ['', 'as in tutorials', ...cellsOf(tutorial[at])],
+    ]),
   ];
-  const widths = [12, 15, 13, 16, 15, 13];
+  const widths = [11, 18, 15, 16, 17];
   return lines
     .map((cells) => `  ${cells.map((cell, at) => cell.padEnd(widths[at] ?? 0)).join('')}`.trimEnd())
     .join('\n');
 };
 
-const cellsOf = (row: Row | undefined): readonly string[] =>
-  row ? [`${(row.gapMs / 1000).toFixed(1)} s`, `${row.lost} of ${row.confirmed}`, row.isSplit ? 'yes' : 'no'] : [];
+const cellsOf = (row: Row | undefined): readonly string[] => {
+  if (row === undefined) return [];
+  const counts = [row.during.orders, row.during.uploads].map(({ missing, confirmed }) => `${missing} of ${confirmed}`);
+  return [`${(row.gapMs / 1000).toFixed(1)} s`, ...counts, row.isSplit ? 'yes' : 'no'];
+};

@@ -1,4 +1,4 @@
-/** Visitors who order in a shop all the time, with the probe of `relais drill`. The same for both clusters. */
+/** Visitors who order and upload in a shop all the time, with the probe of `relais drill`. The same for both clusters. */
 import { setTimeout as pass } from 'node:timers/promises';
 import { type AskEntryPage, type EntryWriter, numbersIn, writeEntries } from '../../src/extras/drills/entries.ts';
 import { runOn } from '../../src/extras/lab/log-in.ts';
@@ -10,25 +10,39 @@ import type { Side } from './table.ts';
 export const shopName = 'shop.test';
 
 interface Visitors extends Pick<EntryWriter, 'acknowledged' | 'stop'> {
-  /** Waits for the confirmation of an order that is sent from now on. @returns false after the limit */
-  readonly awaitOrder: (limitMs: number) => Promise<boolean>;
+  /** Waits for the confirmation of one that is sent from now on. @returns false after the limit */
+  readonly awaitNext: (limitMs: number) => Promise<boolean>;
 }
 
 /** A visitor without an answer after this time has no confirmation, whether or not the shop stored the order. */
 const patienceMs = 2000;
 
-const pageAt = (ip: string) => ({ ip, port: 80, site: shopName, path: '/orders.php' });
+export const kinds = ['orders', 'uploads'] as const;
+export type Kind = (typeof kinds)[number];
 
-export const startVisitors = ({ ip, signal }: Pair, mark: string): Visitors => {
-  const order: AskEntryPage = async (form = '') => {
-    const answer = await sendForm({ ...pageAt(ip), form, timeoutMs: patienceMs });
-    return answer?.text.includes('Your order is confirmed') ? answer : undefined;
+const pageAt = (ip: string, kind: Kind) => ({ ip, port: 80, site: shopName, path: `/${kind}.php` });
+
+const picture = 'x'.repeat(20_000);
+
+/** @param name of the visitor, or of the file */
+const formOf = async (kind: Kind, name: string): Promise<{ form: string; contentType?: string }> => {
+  if (kind === 'orders') return { form: `item=tea&name=${name}` };
+  const fields = new FormData();
+  fields.set('picture', new Blob([picture]), `${name}.png`);
+  const body = new Response(fields);
+  return { contentType: body.headers.get('content-type') ?? '', form: await body.text() };
+};
+
+export const startVisitors = ({ ip, signal }: Pair, kind: Kind, mark: string): Visitors => {
+  const send: AskEntryPage = async (name = '') => {
+    const answer = await sendForm({ ...pageAt(ip, kind), ...(await formOf(kind, name)), timeoutMs: patienceMs });
+    return answer?.text.includes(' is confirmed') ? answer : undefined;
   };
-  const { acknowledged, stop } = writeEntries(order, 'item=tea&name=', mark, 'steady');
+  const { acknowledged, stop } = writeEntries(send, '', mark, 'steady');
   return {
     acknowledged,
     stop,
-    awaitOrder: async (limitMs) => {
+    awaitNext: async (limitMs) => {
       const beganMs = performance.now();
       while (!acknowledged.some(({ sentMs }) => sentMs >= beganMs)) {
         if (performance.now() - beganMs > limitMs) return false;
@@ -56,20 +70,23 @@ export const orderAt = async (pair: Pair, host: string, mark: string, seconds: n
   return { host, confirmed: [...numbersIn(stdout, 'confirmed-')], shown: listIn(stdout, mark) };
 };
 
+/** A picture counts only with its whole size. */
 const listIn = (page: string, mark: string): ReadonlySet<number> | undefined =>
-  page.includes('</table>') ? numbersIn(page, mark) : undefined;
+  page.includes('</table>')
+    ? numbersIn(page.replaceAll(new RegExp(`^.*<td>(?!${picture.length} )\\d+ bytes$`, 'gm'), ''), mark)
+    : undefined;
 
-/** Returns the orders that the shop's list still lacks after replication has had a minute. */
-export const findLost = async (
+/** Returns those of the confirmed ones that the shop's list still lacks after this time. */
+export const findMissing = async (
   { ip, signal }: Pair,
-  mark: string,
-  orders: readonly number[],
+  { kind, mark, confirmed }: { readonly kind: Kind; readonly mark: string; readonly confirmed: readonly number[] },
+  patienceS: number,
 ): Promise<readonly number[]> => {
-  for (const endMs = performance.now() + 60_000; ; await pass(1000, undefined, { signal })) {
-    const shown = listIn((await sendForm({ ...pageAt(ip), timeoutMs: 10_000 }))?.text ?? '', mark);
-    const lost = orders.filter((number) => !shown?.has(number));
-    if (lost.length > 0 && performance.now() < endMs) continue;
-    if (shown === undefined) throw new DemoFailure(`the shop at ${ip} does not show its orders`);
-    return lost;
+  for (const beganMs = performance.now(); ; await pass(1000, undefined, { signal })) {
+    const shown = listIn((await sendForm({ ...pageAt(ip, kind), timeoutMs: 10_000 }))?.text ?? '', mark);
+    const missing = confirmed.filter((number) => !shown?.has(number));
+    const waitedS = (performance.now() - beganMs) / 1000;
+    if (shown !== undefined && (missing.length === 0 || waitedS >= patienceS)) return missing;
+    if (shown === undefined && waitedS > 60) throw new DemoFailure(`the shop at ${ip} does not show its ${kind}`);
   }
 };

@@ -12,6 +12,8 @@ interface FormPage {
   readonly scheme?: 'https' | undefined;
   /** Fields as a browser encodes them; without it, the page is only read. */
   readonly form?: string;
+  /** Default: that of a form without files. */
+  readonly contentType?: string;
   /** USER:PASSWORD, for basic authentication. */
   readonly login?: Secret | undefined;
   readonly timeoutMs: number;
@@ -32,6 +34,7 @@ export const sendForm = ({
   path,
   scheme,
   form,
+  contentType = 'application/x-www-form-urlencoded',
   login,
   timeoutMs,
 }: FormPage): Promise<FormAnswer | undefined> =>
@@ -39,9 +42,7 @@ export const sendForm = ({
     const { request } = process.getBuiltinModule(scheme === undefined ? 'node:http' : 'node:https');
     const secured = scheme === undefined ? {} : { servername: isIP(site) ? '' : site, rejectUnauthorized: false };
     const sent =
-      form === undefined
-        ? {}
-        : { 'content-type': 'application/x-www-form-urlencoded', 'content-length': String(Buffer.byteLength(form)) };
+      form === undefined ? {} : { 'content-type': contentType, 'content-length': String(Buffer.byteLength(form)) };
     const asking = request({
       ...{ host: ip, port, path, agent: false, method: form === undefined ? 'GET' : 'POST', ...secured },
       auth: login?.reveal(),

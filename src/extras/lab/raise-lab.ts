@@ -100,7 +100,7 @@ const prepareVms = async (
   for (const { vm } of hosts) await ensureVmImages(engine, lab, vm.kind, report, signal);
 };
 
-const giveSecondKernels = async (
+export const giveSecondKernels = async (
   engine: LabEngine,
   hosts: readonly LabHost[],
   report: Report,
