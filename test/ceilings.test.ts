@@ -43,21 +43,21 @@ const privateFormats = (): number => {
 };
 
 const ceilings: readonly (readonly [string, number, () => number])[] = [
-  ['lines of Perl', 4928, () => lines('src/*.pl')],
-  ['lines of Python outside of the package', 512, () => lines(...python, ':!src/node/relais')],
-  ['programs of more than 300 lines', 4, () => lengths(...programs).filter((count) => count > 300).length],
+  ['lines of Perl', 3254, () => lines('src/*.pl')],
+  ['lines of Python outside of the package', 0, () => lines(...python, ':!src/node/relais')],
+  ['programs of more than 300 lines', 0, () => lengths(...programs).filter((count) => count > 300).length],
   ['Python files that import subprocess', 1, () => filesWith('^ *(import|from) .*\\bsubprocess\\b', ...python)],
   [
     'functions that write a file',
-    2,
+    1,
     () => matches('^(def|sub) (write_text|write_json|write_file|spew)\\b', ...programs),
   ],
   [
     'files that define "is the address here"',
-    3,
+    2,
     () => filesWith('^(def|sub) (is_here|is_local|serves|has_address|find_held)\\b|^is_local\\(', ...programs),
   ],
-  ['files that spell a name under /run/relais-', 10, () => filesWith('/run/relais-', ...code)],
+  ['files that spell a name under /run/relais-', 7, () => filesWith('/run/relais-', ...code)],
   ['settings files in a private format', 4, privateFormats],
   [
     'program files of one example',
@@ -72,7 +72,7 @@ const ceilings: readonly (readonly [string, number, () => number])[] = [
   ],
   ['files that build an old commit', 0, () => filesWith('worktree', 'test/*.ts', 'bench', ':!test/ceilings.*')],
   ['said, in the place of output', 0, () => grep('-hw', 'said', ...code, ...ofCopies).filter(isOurWord).length],
-  ['said, in the copies of files and SQLite', 39, () => matches('\\bsaid\\b', ...copies, ':!*.test.ts')],
+  ['said, in the copies of files and SQLite', 31, () => matches('\\bsaid\\b', ...copies, ':!*.test.ts')],
   ['Wishes, in the place of Options', 0, () => matches('Wishes', ...code)],
 ];
 

@@ -11,7 +11,7 @@ const src = path.join(import.meta.dirname, '../src');
 const renames =
   /(?:^|[\s;&|({`'"])mv (?:-\w+ |-- )*["$\w./]|"mv",|\bos\.(?:replace|rename)\(|\brename[ (]["$]|\bawait \(?[^;\n]*\brename\(/m;
 const syncs =
-  /(?:^|[\s;&|({`])sync (?:-f |-- )*(?:["$./]|\w+\.)|['"]sync['"], |\bsync\(|fsync\(|->sync\b|flush: true|sync_path|save_to_disk/m;
+  /(?:^|[\s;&|({`])sync (?:-f |-- )*(?:["$./]|\w+\.)|['"]sync['"], |\bsync\(|fsync\(|->sync\b|flush: true|sync_path|sync_files|save_to_disk/m;
 
 const withoutComments = (text: string): string => text.replace(/^\s*(?:#|\/\/|\/?\*).*$/gm, '');
 
@@ -46,7 +46,6 @@ const exceptions: Readonly<Record<string, string>> = {
   'plan/leave-database.sh': onlyMoves,
   'plan/removed-nodes.ts': onlyMoves,
   'subjects/jobs/same-jobs.ts': 'a remedy for the admin',
-  'subjects/sqlite/databases-versions.pl': 'copy-database has synced the file',
   'subjects/sqlite/first-databases.ts': 'a remedy for the admin',
   'subjects/volume/checks.ts': 'a remedy for the admin',
   'subjects/uploads/prepare-copy.sh': onlyMoves,

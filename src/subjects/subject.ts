@@ -109,6 +109,8 @@ export interface Kept {
   readonly what: string;
   /** The command that brings it back, or shows what is in it, to type on that node. How to delete it follows. */
   readonly remedy: (path: string) => string;
+  /** A command that puts those into their folder which are missing there. */
+  readonly putBack?: (path: string) => string;
   /** Nothing has to be done, for example because all nodes have these data. `status` stays GREEN. */
   readonly isNote?: true;
 }

@@ -2,25 +2,34 @@
 import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { databasesPrograms } from '../../src/subjects/sqlite/databases.ts';
+import { databasesModules } from '../../src/subjects/sqlite/databases.ts';
+import { putProgram } from './put-program.ts';
+
+const start = `#!/usr/bin/python3 -IS
+import os, sys
+sys.pycache_prefix = os.path.join(os.path.dirname(sys.argv[0]), "..", "compiled")
+sys.path.append(${JSON.stringify(path.join(import.meta.dirname, '../../src/node'))})
+`;
 
 /** `look ADDRESS FOLDER` does once what `watch` does all the time. */
-const oneLook = `elsif ($what eq 'look') {
-    my $ip = shift @folders;
-    for my $path (@{ survey(mounted(@folders)) }) { look_after($ip, $path) for 1, 2 }
-    compare_kept();
-}
-else {`;
+const asNode = (root: string, node: string): string => `from types import SimpleNamespace
+from relais.sqlite import home
+from relais.system import paths
+os.uname = lambda: SimpleNamespace(nodename="${node}")
+home.ETC, home.BOOT_ID = "${root}/etc", "${root}/${node}/boot"
+paths.syncthing_socket = lambda _: "${root}/${node}/api.sock"
+if sys.argv[1] == "look":
+    from relais.sqlite import entries, search, watch
+    own, folders = home.Home(), search.list_mounted(sys.argv[3:])
+    for each in sorted(search.survey(own, folders, folders) * 2):
+        watch.look_after(own, sys.argv[2], each, [])
+    sys.exit(entries.Entries(own).compare())
+`;
 
 export const installDatabases = (root: string, node: string): void => {
-  for (const [name, text] of Object.entries(databasesPrograms)) {
-    const own = text
-      .replace('Sys::Hostname::hostname()', `'${node}'`)
-      .replace("'/etc/relais'", `'${root}/etc'`)
-      .replace('/proc/sys/kernel/random/boot_id', path.join(root, node, 'boot'))
-      .replace('"/run/relais-files/$user/api.sock"', () => `'${path.join(root, node, 'api.sock')}'`)
-      .replace(/\nelse \{(?=\n {4}# Visitors wait)/, () => `\n${oneLook}`);
-    writeFileSync(path.join(root, node, name), own, { mode: 0o755 });
+  for (const [name, module] of Object.entries(databasesModules)) {
+    const own = name === 'databases' ? asNode(root, node) : '';
+    putProgram(path.join(root, node, name), `${start}${own}from relais.${module} import main\nmain()\n`);
   }
   writeFileSync(path.join(root, node, 'api.sock'), '');
   reboot(root, node);

@@ -2,6 +2,7 @@
 
 import json
 import os
+import shutil
 import sqlite3
 import tempfile
 import threading
@@ -62,7 +63,8 @@ class Sqlite(unittest.TestCase):
         for each in (self.file, self.file.parent):
             os.chown(each, 1000, 1001)
         program = self.top / "copy-database"
-        program.write_text((Path(__file__).parents[2] / "subjects/sqlite/copy-database.py").read_text())
+        shutil.copytree(Path(__file__).parents[1] / "relais", self.top / "relais")
+        program.write_text("#!/usr/bin/python3 -B\nfrom relais.sqlite.copy import main\nmain()\n")
         program.chmod(0o755)
         self.enterContext(patch.multiple(sqlite_backups, BACKUPS=self.top / "backups", COPY=program, SPARE_BYTES=0))
         with redirect_stdout(StringIO()) as output:

@@ -72,7 +72,7 @@ const handOverOperations = ['start', 'stop', 'migrate_to', 'migrate_from'].map((
 
 const hasFiles = ({ sync = [] }: Pick<ServiceConfig, 'sync'>): boolean => sync.length > 0;
 
-/** The node attribute that is 1 if the node has all files of the service. hand-over.pl sets it. */
+/** The node attribute that is 1 if the node has all files of the service. The program `hand-over` sets it. */
 const filesAttribute = ({ name }: Pick<ServiceConfig, 'name'>): string => `files-complete-${name}`;
 
 /** The same for a mirrored volume. src/node/relais/volume/watch.py sets it. */

@@ -1,10 +1,6 @@
 /** Has visitors wait while a server that they need starts again, or while their address goes to another node: they get no error. */
 import type { Command } from '../../command/command.ts';
 import { sentProgram } from '../../command/node-package.ts';
-import { programText } from '../../command/program-text.ts';
-
-/** The Perl function `is_here`, for a program in the same file. Python has src/node/relais/system/addresses.py. */
-export const isHereText = programText(import.meta.url, './is-here.pl');
 
 export const waitModule = 'address.wait';
 export const waitProgram = '/usr/local/lib/relais/while-visitors-wait';

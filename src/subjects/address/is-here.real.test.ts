@@ -1,7 +1,6 @@
 /** The programs that copy data let the node with the address decide. Each asks the kernel itself whether that is this one. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import { isHereText } from './hold-visitors.ts';
 
 const python = (imports: string, asks: string): readonly string[] => [
   'python3',
@@ -18,7 +17,6 @@ const askers = {
   sessions: python('from relais.sessions.link import Node', 'Node.is_serving(Of(addresses=[ip]))'),
   uploads: python('from relais.uploads.settings import Folder', 'Folder.has_visitors(Of(address=ip, path="/uploads"))'),
   Valkey: python('from relais.valkey.machine import Machine', 'Machine.has_address(Of(address=ip, title="valkey"))'),
-  'SQLite, and the hand-over of files': ['perl', '-le', `${isHereText}\nprint join ' ', grep { is_here($_) } @ARGV`],
 };
 
 /** As the address agent adds them: after the node's own, and IPv6 not for new connections. The interface leads nowhere. */

@@ -3,7 +3,6 @@ import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 import { hasPython } from '../../../test/support/python.ts';
 import type { ClusterConfig, ServiceConfig } from '../../config/cluster-config.ts';
-import { isHereText } from '../address/hold-visitors.ts';
 import { filesParts } from '../uploads/hand-over.ts';
 import { valkeyPart } from '../valkey/of-stacks.ts';
 
@@ -25,15 +24,13 @@ follows = {
 }
 print(*(name for name in follows if not follows[name]), end="")`;
 
-const inPerl = `${isHereText}\nprint ' SQLite' if !is_written_here('127.0.0.1', '/srv/my files')`;
-
 it.skipIf(!canRun).each([
-  ['files SQLite', files],
+  ['files', files],
   ['Valkey', valkeyPart(service)],
   ['stack', valkeyPart(service, { name: 'shop' })],
 ])('a mark keeps only these from following the address: %s', (expected, part) => {
-  const script = `${ownRun}; install -D /dev/null "$1"; python3 -Bc "$2"; perl -e "$3"`;
-  const words = ['--mount', 'sh', '-ec', script, 'sh', part?.marks?.[0] ?? '', inPython, inPerl];
+  const script = `${ownRun}; install -D /dev/null "$1"; python3 -Bc "$2"`;
+  const words = ['--mount', 'sh', '-ec', script, 'sh', part?.marks?.[0] ?? '', inPython];
   const { stdout, stderr } = spawnSync('unshare', words);
   expect(String(stdout), String(stderr)).toBe(expected);
 });

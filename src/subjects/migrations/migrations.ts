@@ -6,7 +6,6 @@ import { type Element, type FileElement, sha256Of } from '../../plan/element.ts'
 import { assistants, type BeforeMove, emptyInventory } from '../lifecycle.ts';
 import { programFiles } from '../programs.ts';
 import type { ControllerContent } from '../service-kind.ts';
-import { copyDatabaseText } from '../sqlite/databases.ts';
 import type { Subject } from '../subject.ts';
 import { migrationChanges } from './changes.ts';
 import { containerOf, definitionOf, type Migration, migrationsOf, migrationUnit, nextFile } from './migration.ts';
@@ -39,7 +38,7 @@ export const migrations: Subject = {
     const own = migrationsOf(config).flatMap((each) => elementsOf(each, node.name, content));
     const programs = {
       migrate: entryPoint('migrations.job'),
-      ...(hasOnlyVolumes(config) && { 'copy-database': copyDatabaseText }),
+      ...(hasOnlyVolumes(config) && { 'copy-database': entryPoint('sqlite.copy') }),
     };
     return own.length === 0 ? [] : [...programFiles(config, node, programs), ...own];
   },

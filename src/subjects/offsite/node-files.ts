@@ -4,7 +4,6 @@ import { type Secret, secret } from '../../command/secret.ts';
 import type { OffsiteConfig } from '../../config/cluster-config.ts';
 import type { OffsiteSettings } from '../../contracts/offsite.ts';
 import type { FileElement } from '../../plan/element.ts';
-import { copyDatabaseText } from '../sqlite/databases.ts';
 import { storeKey } from './store-key.ts';
 
 export const offsiteProgram = `${programsFolder}/offsite`;
@@ -68,7 +67,7 @@ export const senderFiles = (settings: OffsiteSettings): readonly NodeFile[] => {
   return [
     { path: offsiteProgram, content: entryPoint('offsite.main'), mode: 0o755 },
     { path: `${offsiteFolder}/settings.json`, content: asJson(settings), mode: 0o644 },
-    { path: `${offsiteProgram}-sqlite`, content: copyDatabaseText, mode: 0o755 },
+    { path: `${offsiteProgram}-sqlite`, content: entryPoint('sqlite.copy'), mode: 0o755 },
     unit(offsiteUnit, senderText),
     unit(testUnit, testText),
     ...(hasWal(settings) ? [unit(walUnit, walText)] : []),

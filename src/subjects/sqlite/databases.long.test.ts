@@ -17,8 +17,6 @@ import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { installDatabases } from '../../../test/support/database-programs.ts';
 
-const here = (name: string): string => path.join(import.meta.dirname, name);
-
 let root = '';
 /** The folder as both nodes know it; each node's own lies beside it while another is asked. */
 const live = (): string => path.join(root, 'www');
@@ -48,7 +46,7 @@ const on = <T>(node: string, work: () => T): T => {
 const run = (node: string, ...words: readonly string[]): string =>
   on(node, () => {
     const env = { ...process.env, STATE_DIRECTORY: path.join(root, node, 'state') };
-    const { status, stderr } = spawnSync('perl', [path.join(root, node, 'databases'), ...words, live()], {
+    const { status, stderr } = spawnSync(path.join(root, node, 'databases'), [...words, live()], {
       env,
       encoding: 'utf8',
     });
@@ -314,12 +312,12 @@ describe.skipIf(!hasSqlite)('SQLite databases on two nodes', () => {
       try {
         await new Promise((resolve) => writer.stdout.once('data', resolve));
         const copy = path.join(root, 'copy.db');
-        const taken = spawnSync(here('copy-database.py'), ['take', file, '', copy], {
+        const taken = spawnSync(path.join(root, 'one', 'copy-database'), ['take', file, '', copy], {
           encoding: 'utf8',
           timeout: 60_000,
         });
         expect(taken).toMatchObject({ status: 0, stdout: 'whole\n' });
-        const part = spawnSync(here('copy-database.py'), ['take', file, copy, path.join(root, 'part')], {
+        const part = spawnSync(path.join(root, 'one', 'copy-database'), ['take', file, copy, path.join(root, 'part')], {
           encoding: 'utf8',
         });
         expect(part).toMatchObject({ status: 0, stdout: 'part\n' });
@@ -329,6 +327,43 @@ describe.skipIf(!hasSqlite)('SQLite databases on two nodes', () => {
       }
     },
   );
+
+  it('are found by their notices, so that a move reads no other file', async () => {
+    run('one', 'take');
+    const noticing = spawn('python3', ['-Bc', noticer, path.join(root, 'one', 'state'), live()]);
+    const notice = async (line: string): Promise<void> => {
+      renameSync(path.join(root, 'one', 'www'), live());
+      noticing.stdin.write(`${line}\n`);
+      await new Promise((resolve) => noticing.stdout.once('data', resolve));
+      renameSync(live(), path.join(root, 'one', 'www'));
+    };
+    const moved = (): readonly string[] => {
+      run('one', 'take');
+      run('two', 'place');
+      return readdirSync(path.join(root, 'two', 'www')).filter((name) => !name.startsWith('.'));
+    };
+    try {
+      for (const name of ['noticed', 'unseen']) write('one', 'a', name);
+      await notice('noticed');
+      expect(moved()).toEqual(['noticed']);
+      await notice('');
+      expect(moved()).toEqual(['noticed', 'unseen']);
+    } finally {
+      noticing.kill();
+    }
+  });
+
+  it('are no longer said to lack the rows of a failed node once that is back', () => {
+    const notes = (): string => readFileSync(path.join(root, 'two', 'state', 'databases.json'), 'utf8');
+    write('one', 'a');
+    run('one', 'take');
+    run('two', 'place');
+    run('two', 'look', served);
+    expect(notes()).toContain('behind');
+    write('two', 'b');
+    for (const node of ['two', 'one', 'two']) run(node, 'look', node === 'two' ? served : elsewhere);
+    expect(notes()).not.toContain('behind');
+  });
 
   it('are left to snapshots by Syncthing, whatever their name; other files and folders with such a name are copied', () => {
     write('one', 'a');
@@ -353,6 +388,17 @@ describe.skipIf(!hasSqlite)('SQLite databases on two nodes', () => {
     expect(readdirSync(path.join(root, 'two', 'www'))).not.toContain('cache');
   });
 });
+
+/** As `files flush` does it. A line has the name of a changed file, and an empty one stands for changes that nobody saw. */
+const noticer = `
+import sys
+from pathlib import Path
+from relais.uploads.sqlite import Notices
+notices = Notices(Path(sys.argv[1]))
+for line in sys.stdin:
+    notices.add(Path(sys.argv[2]), set(line.split()) or None)
+    print(flush=True)
+`;
 
 /** Commits once its input ends. */
 const slowWriter = `

@@ -31,7 +31,7 @@ const copy = (from: string, to: string): void => {
 const run = (node: Node, ...words: readonly string[]): void => {
   renameSync(at(node, 'www'), at('www'));
   const env = { ...process.env, STATE_DIRECTORY: at(node, 'state') };
-  const { status, stderr } = spawnSync('perl', [at(node, 'databases'), ...words, at('www')], { env, encoding: 'utf8' });
+  const { status, stderr } = spawnSync(at(node, 'databases'), [...words, at('www')], { env, encoding: 'utf8' });
   renameSync(at('www'), at(node, 'www'));
   expect(status, stderr).toBe(0);
   expect(stderr).not.toMatch(/ line \d+/);

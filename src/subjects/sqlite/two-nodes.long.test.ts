@@ -29,7 +29,7 @@ const run = (node: Node, ...words: readonly string[]): void =>
   inFolderOf(node, () => {
     const env = { ...process.env, STATE_DIRECTORY: path.join(root, node, 'state') };
     const program = path.join(root, node, 'databases');
-    const { status, stderr } = spawnSync('perl', [program, ...words, live()], { env, encoding: 'utf8' });
+    const { status, stderr } = spawnSync(program, [...words, live()], { env, encoding: 'utf8' });
     expect(status, stderr).toBe(0);
   });
 

@@ -52,7 +52,7 @@ interface WaitOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** hand-over.pl gives up by itself, a minute after the last file that arrived. */
+/** The program gives up by itself, a minute after the last file that arrived. */
 const longestMs = 12 * 3_600_000;
 
 /**

@@ -256,10 +256,10 @@ const wordsByKind: Readonly<Record<string, (parts: ReturnType<typeof partsOf>) =
       ? `Give it one. Type on ${host}: ${sqliteOn(asUser, folders)} 'pragma journal_mode = wal'`
       : `See whether its program has locked it, and whether the disk is full: journalctl -u relais-hand-over -n 20`,
   }),
-  'rows-away': ({ folder, peer, at }) => ({
+  'rows-away': ({ folder, peer, at, online }) => ({
     severity: 'yellow',
-    message: `Entries of visitors on ${peer} after ${timeOf(at, 'seconds')} may be missing in ${folder}. They are still on the disk of ${peer}, which cannot be reached.`,
-    remedy: `Start ${peer}. Do not erase its disk before. relais status then shows the missing entries.`,
+    message: `Entries of visitors on ${peer} after ${timeOf(at, 'seconds')} may be missing in ${folder}. They are still on the disk of ${peer}, ${online.has(peer) ? 'whose replication does not work' : 'which cannot be reached'}.`,
+    remedy: `${online.has(peer) ? 'Repair that' : `Start ${peer}`}. Do not erase its disk before. relais status then shows the missing entries.`,
   }),
 };
 

@@ -1,10 +1,11 @@
-/** What programs write is on the other nodes before the address is: hand-over.pl, beside a Syncthing and commands that only write down what is asked. */
+/** What programs write is on the other nodes before the address is: the program `hand-over`, beside a Syncthing and commands that only write down what is asked. */
 import { spawn } from 'node:child_process';
 import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import { tmpdir, userInfo } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { copyProgram } from '../../../test/support/copied-program.ts';
 import { putProgram } from '../../../test/support/put-program.ts';
 
 const user = userInfo().username;
@@ -31,17 +32,14 @@ beforeEach(async () => {
     crm_node: `cat ${at('members')} 2>/dev/null`,
   };
   for (const [name, text] of Object.entries(tools)) putProgram(at(`bin/${name}`), `#!/bin/sh\n${text}\n`);
-  const [before, isHere, after] = ['hand-over.pl', '../address/is-here.pl', 'hand-over-ready.pl'].map((name) =>
-    readFileSync(path.join(import.meta.dirname, name), 'utf8')
-      .replaceAll('/etc/relais/hand-over', at('list'))
-      .replaceAll('/usr/local/lib/relais/databases', at('bin/databases'))
-      .replaceAll('/usr/local/lib/relais/files', at('bin/files'))
-      .replaceAll('/etc/relais/moves', folder)
-      .replaceAll('/var/lib/', `${folder}/`)
-      .replaceAll('/run/', `${folder}/`)
-      .replace('time + 90', 'time + 3'),
-  );
-  writeFileSync(at('program'), `${before}\n${isHere}\n${after}`);
+  copyProgram(at('program'), 'uploads.hand_over.program', [
+    ['/etc/relais/hand-over', at('list')],
+    ['{paths.PROGRAMS}/databases', at('bin/databases')],
+    ['/etc/relais/moves', folder],
+    ['"/var/lib/', `"${folder}/`],
+    ['"/run/', `"${folder}/`],
+    ['CONNECT_S = 90', 'CONNECT_S = 3'],
+  ]);
   missing = [0];
   errors = { now: [], afterScan: [] };
   syncthing = createServer(({ method, url = '' }, response) => {
@@ -74,7 +72,7 @@ afterEach(() => {
 const handOver = async (...words: readonly string[]) => {
   writeFileSync(at('log'), '');
   const env = { PATH: `${at('bin')}:${process.env.PATH}`, OCF_RESKEY_ip: '127.0.0.1', RELAIS_MOVE_TO: 'two' };
-  const child = spawn('perl', [at('program'), ...words], { env });
+  const child = spawn(at('program'), words, { env });
   let said = '';
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (text: Buffer) => (said += text));
   await new Promise((resolve) => child.on('close', resolve));
@@ -129,13 +127,9 @@ it('a part leaves the folders of other parts alone', async () => {
   expect((await handOver('leave', at('data'))).done).toContain('databases last');
 });
 
-it('the time limit of a request that Syncthing has refused does not end the hand-over later', async () => {
+it('takes the last snapshots though Syncthing does not answer', async () => {
   syncthing.close();
-  writeFileSync(
-    at('program'),
-    `${readFileSync(at('program'), 'utf8').replace('alarm 30', 'alarm 1')}sleep 2; print 'end';`,
-  );
-  expect((await handOver('leave')).said).toBe('end');
+  expect(await handOver('leave')).toEqual({ done: ['databases take', 'databases last'], said: '' });
 });
 
 it('visitors do not wait for the files to reach a node that the cluster has lost', async () => {
@@ -165,7 +159,7 @@ it('relais waits before a planned move until the others have all, or learns why 
 it('waits for a node that has booted, and is not connected yet', async () => {
   missing = undefined;
   syncthing.on('request', ({ url }) => {
-    if (url?.endsWith('system/connections')) missing = [0];
+    if (url?.includes('system/connections')) missing = [0];
   });
   expect((await handOver('prepare', 'web')).said).toBe('complete\n');
 });

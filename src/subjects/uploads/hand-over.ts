@@ -1,9 +1,8 @@
 /** Files that programs write arrive on the other nodes before the address does. */
-import { programText } from '../../command/program-text.ts';
+import { entryPoint } from '../../command/node-package.ts';
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
 import { volumesFolder } from '../../config/stack-names.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
-import { isHereText } from '../address/hold-visitors.ts';
 import { elsewhere, type Part } from '../hand-over/parts.ts';
 
 export const handOverProgram = '/usr/local/lib/relais/hand-over';
@@ -29,9 +28,6 @@ CPUWeight=1000
 [Install]
 WantedBy=multi-user.target
 `;
-
-export const handOverPackages = ({ services }: Pick<ClusterConfig, 'services'>): readonly string[] =>
-  services.some(({ sync = [] }) => sync.length > 0) ? ['perl'] : [];
 
 /** The volumes of a stack have their own Syncthing, so they wait for no other stack. */
 export const filesParts = ({ services, backends }: ClusterConfig): readonly Part[] => {
@@ -60,13 +56,8 @@ export const handOverElements = ({ services }: ClusterConfig, { name: node }: No
   const lines = synced.flatMap(({ name, address, sync = [] }) =>
     sync.map((folder) => `${name} ${address.ip} ${folder}\n`),
   );
-  const program = [
-    programText(import.meta.url, './hand-over.pl'),
-    isHereText,
-    programText(import.meta.url, './hand-over-ready.pl'),
-  ].join('\n');
   return [
-    file(handOverProgram, program, 0o755),
+    file(handOverProgram, entryPoint('uploads.hand_over.program'), 0o755),
     file(listFile, lines.join(''), 0o644),
     file(`/etc/systemd/system/${unit}`, unitText, 0o644),
     { kind: 'unit', node, unit, enabled: true, active: true, origin },

@@ -1,12 +1,18 @@
 /** Where data of copied folders lie that gave way to another node's. */
 import type { Kept } from '../subject.ts';
+import { asOwnerProgram } from './copied-folder.ts';
 
-/** See src/node/relais/uploads/aside.py. Nothing has to be done about them, and a power cut must end GREEN without help. */
+/** See src/node/relais/uploads/aside.py. Most were never acknowledged, and a power cut must end GREEN without help. */
 export const doubtfulFiles: Kept = {
   patterns: ['/var/lib/relais-files/*/kept/files.kept-*'],
   code: 'status/files-kept',
-  what: 'files that were not whole after a power cut, or not as new as those of another node',
+  what: 'files that may be incomplete after a power cut, or differ from those of another node. One that the site lacks exists only here',
   remedy: (path) => `find ${path} ! -type d -ls`,
+  putBack: (path) => {
+    const user = /relais-files\/([\w.-]+)\//.exec(path)?.[1] ?? 'nobody';
+    const asUser = user.startsWith('compose-') ? `${asOwnerProgram} ${user}` : `runuser -u ${user} --`;
+    return `cd ${path} && ${asUser} find . ! -type d -exec cp -a --no-clobber {} /{} ';'`;
+  },
   isNote: true,
 };
 

@@ -17,7 +17,7 @@ import { copiedFoldersKind } from './copied-folders-kind.ts';
 import { copyChanges } from './copy-changes.ts';
 import { copyElements, copyOpenings, copyPackages } from './copy-unit.ts';
 import { handDeviceIds } from './hand-device-ids.ts';
-import { filesParts, handOverElements, handOverPackages } from './hand-over.ts';
+import { filesParts, handOverElements } from './hand-over.ts';
 import { conflictCopies, doubtfulFiles, formerBranches } from './kept-files.ts';
 import { newKeys } from './new-keys.ts';
 import { pathsHaveEffect } from './option-rules.ts';
@@ -83,7 +83,7 @@ export const uploads: Subject = {
   runners: { 'device-ids': handDeviceIds },
   rules: [syncedOnce, pathsHaveEffect],
   kept: [doubtfulFiles, conflictCopies, formerBranches],
-  packages: (config) => [...copyPackages(config), ...handOverPackages(config)],
+  packages: copyPackages,
   elements: (config, node, content) => [...copyElements(config, node, content), ...handOverElements(config, node)],
   openings: copyOpenings,
   checks: [foldersToCopy, databasesNotCopied],

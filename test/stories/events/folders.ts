@@ -64,7 +64,12 @@ export const filesOfTheSpare: StoryEvent = {
     const [{ on, tryOn, relais }, { active, spare }] = [scene.admin, await scene.roles()];
     const file = `${syncedFolder}/price list.txt`;
     const read = (node: string): Promise<string> => tryOn(node, 'cat "$1"', file);
-    await on(active, 'echo 12 >"$1"; install -d "$2/cache"; : >"$2/cache/page"', file, syncedFolder);
+    await on(
+      active,
+      'echo 12 >"$1"; chown --reference="$2" "$1"; install -d "$2/cache"; : >"$2/cache/page"',
+      file,
+      syncedFolder,
+    );
     await lookUntil(async () => expect(await read(spare)).toBe('12'), limitMs);
     expect(await on(spare, 'stat -c %U /var/lib/notes/uploads; ls "$1"', syncedFolder)).toMatch(/^notes\n(?!.*cache)/s);
     await on(spare, 'sleep 2; echo 13 >"$1"', file);

@@ -12,6 +12,8 @@ from pathlib import Path
 from typing import Any, NamedTuple
 from urllib.parse import urlencode
 
+# The id of the folder with the snapshots of SQLite databases.
+SNAPSHOTS = "relais-databases"
 # All other types are links (bep.proto).
 _KINDS = {"FILE_INFO_TYPE_FILE": "file", "FILE_INFO_TYPE_DIRECTORY": "folder"}
 # Syncthing allocates a whole page before it fills it.

@@ -236,7 +236,7 @@ class Watcher:
                 self.ports = (is_closed, time.monotonic())
 
     def report(self, sight: Sight, heard: dict[str, Message]) -> None:
-        """For current-fact.ts and hand-over.pl."""
+        """For current-fact.ts and uploads/hand_over/."""
         state: State = {
             "record": self.keeper.disk.record.as_json(),
             "error": self.keeper.error,

@@ -1,7 +1,9 @@
 """The command test: restores everything from the store, and not from what this node has."""
 
 import json
+import os
 import shutil
+import sys
 import time
 from typing import NamedTuple
 
@@ -19,10 +21,12 @@ from relais.offsite.programs import FAILURES, Refused, pipe
 from relais.offsite.recovery import end_second_server, open_stored, recover, second_server
 from relais.offsite.restic import restic_words
 from relais.offsite.snapshots import IDLE_S, first_usable, list_snapshots, newest_first, sent_files
-from relais.offsite.state import HOME, SETTINGS, alone, is_apply_running, note
+from relais.offsite.state import ETC, HOME, SETTINGS, alone, is_apply_running, note
 from relais.offsite.times import has_passed, time_text
 from relais.offsite.turns import era_by_hand
 from relais.offsite.volumes import has_unused_volume, is_new
+from relais.system.package import Inputs
+from relais.system.waiting import wait_until
 
 
 class Compared(NamedTuple):
@@ -34,17 +38,21 @@ class Compared(NamedTuple):
 
 def verify() -> None:
     """Its result stays in the state until the next one."""
-    began = time.monotonic()
+    began, inputs, is_of_apply = time.monotonic(), Inputs(f"{ETC}/settings.json"), is_apply_running()
     result: RestoreTest = {"at": 0, "seconds": 0}
     try:
         databases = [verify_database_between_restarts(engine) for engine in ENGINES]
-        result["files"] = verify_files()
+        result["files"] = verify_files_between_clean_ups()
         if databases:
             result["rows"] = sum(each.rows for each in databases)
             result["missing"] = sum(each.missing for each in databases)
             result["tables"] = [table for each in reversed(databases) for table in each.tables]
     except FAILURES as why:
         result["why"] = str(why)
+        # An apply may have taken away a folder that this process still knows.
+        wait_until(lambda: is_of_apply or not is_apply_running(), 900, 2)
+        if inputs.has_changed() and os.path.exists(sys.argv[0]):
+            os.execv(sys.executable, sys.orig_argv)
     result["at"], result["seconds"] = int(time.time()), round(time.monotonic() - began)
     note(test=result)
     print(json.dumps(result))
@@ -88,6 +96,16 @@ def verify_database(engine: Engine) -> Compared:
         end_second_server(engine)
     missing = {table: count - restored[table] for table, count in wanted.items() if count > restored[table]}
     return Compared(sum(restored.values()), sum(missing.values()), sorted(missing)[:5])
+
+
+def verify_files_between_clean_ups() -> int:
+    """It reads without a lock, so a clean-up may repack what its index names. A lost file is still missing then."""
+    try:
+        return verify_files()
+    except FAILURES as why:
+        if "does not exist" not in str(why):
+            raise
+    return verify_files()
 
 
 def verify_files() -> int:

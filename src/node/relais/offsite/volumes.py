@@ -49,16 +49,23 @@ def send_volumes(at: int, before: dict[str, SentVolume]) -> Sent:
                 sent.volumes.update(last)
             elif last or not all(map(is_new, folders)):
                 sent.volumes.update(send_volume(folders, at, mark))
+                refuse_absent([path for path in paths if path not in sent.volumes])
         except FAILURES as why:
-            sent.failures.append(f"{', '.join(paths)} is not backed up: {str(why).rstrip('.')}.")
-            for path, each in last.items():
-                sent.volumes[path] = each.copy()
+            failed = [path for path in paths if path not in sent.volumes]
+            sent.failures.append(f"{', '.join(failed)} is not backed up: {str(why).rstrip('.')}.")
+            for path in last.keys() & failed:
+                sent.volumes[path] = last[path].copy()
                 sent.volumes[path]["isStale"] = True
     return sent
 
 
+def refuse_absent(paths: list[str]) -> None:
+    if paths:
+        raise Refused("It is not on its volume yet. See why: relais status")
+
+
 def send_volume(folders: list[SentFolder], at: int, mark: str) -> dict[str, SentVolume]:
-    """The folders of a service share one snapshot."""
+    """The folders of a service share one snapshot. One that the volume lacks is left out."""
     name, state = name_of(folders[0]), state_of(folders[0])
     if state is not None and not state["record"]["isInUse"]:
         raise Refused(f"Its volume has no file system yet. See why: relais logs {name}")
@@ -72,8 +79,8 @@ def send_volume(folders: list[SentFolder], at: int, mark: str) -> dict[str, Sent
         for each in folders
     }
     with volume_snapshot(name, top):
-        if absent := [path for path, real in reals.items() if not os.path.isdir(real)]:
-            raise Refused(f"{absent[0]} is not on its volume yet. See why: relais status")
+        if not (reals := {path: real for path, real in reals.items() if os.path.isdir(real)}):
+            return {}
         sizes = {path: prepare_files(real, left_out[path]) for path, real in reals.items()}
         words = ["--ignore-inode", *(f"--exclude={each}" for own in left_out.values() for each in own)]
         made = back_up_changes("all", {"kind": f"volume-{name}", "at": at}, *words, "--", *reals.values())

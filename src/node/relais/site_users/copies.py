@@ -39,7 +39,7 @@ def hand_over(folder: str, former: str, user: str) -> None:
     if not (STATES / former).is_dir():
         return
     call("install", "-d", "-m", "700", "-o", user, "-g", user, str(STATES / user))
-    # See `key` in the program `databases`.
+    # See `key_of` in sqlite/home.py.
     key = f"{folder}/".replace("/", "%2F")[:150]
     for pattern in (f"databases/*/{key}*", f"history/{key}*", f"versions{folder}"):
         _move(pattern, former, user)

@@ -1,5 +1,7 @@
 """The files by which the programs of a node know of each other. All in /run end with a reboot."""
 
+import os
+
 PROGRAMS = "/usr/local/lib/relais"
 RUN_PREFIX = "/run/relais-"
 # Has the ID of a process while an apply runs.
@@ -18,6 +20,16 @@ INGRESS = "/run/relais-door"
 INGRESS_CLOSING = "/run/relais-closing"
 # The ids and last answers of the providers of rented servers.
 PROVIDER = "/run/relais-provider"
+
+
+def files_elsewhere(folder: str | os.PathLike[str]) -> str:
+    """In a move, the address may be here while this folder is still written on another node, or already."""
+    return f"{ELSEWHERE}/files{os.fspath(folder).replace('/', ':')}"
+
+
+def files_step(ip: str, user: str) -> str:
+    """How far the hand-over of a user's folders has got."""
+    return f"/run/relais-files-step-{ip}-{user}"
 
 
 def address_started(name: str) -> str:

@@ -20,6 +20,7 @@ from relais.uploads.disk import inspect, walk
 from relais.uploads.leftovers import Leftovers
 from relais.uploads.owners import Owners, Waiting
 from relais.uploads.settings import Folder, Settings
+from relais.uploads.sqlite import Notices
 
 # Changes within this time are written together.
 PAUSE_S = 0.2
@@ -42,6 +43,7 @@ def flush_forever(settings: Settings, boot: Boot) -> None:
     inputs = Inputs(settings.configuration.parent)
     watchers = [Watcher(folder) for folder in settings.folders if not folder.has_snapshots]
     announcers = [Announcer(settings, watcher.folder) for watcher in watchers]
+    notices = Notices(settings.state)
     all_leftovers = [Leftovers(settings, watcher.folder) for watcher in watchers]
     for leftovers in all_leftovers:
         leftovers.start()
@@ -77,7 +79,10 @@ def flush_forever(settings: Settings, boot: Boot) -> None:
         was_busy = is_busy
         for watcher, announcer, leftovers in zip(watchers, announcers, all_leftovers, strict=True):
             announcer.add(watcher.take_finished())
-            leftovers.add(watcher.take_seen())
+            leftovers.add(seen := watcher.take_seen())
+            notices.add(watcher.folder.path, seen)
+            if watcher.is_blind:
+                notices.give_up()
         index_sizes = _sync_index(settings.state, index_sizes)
         if not is_busy:
             events = [watcher.inotify for watcher in watchers if watcher.inotify is not None]
@@ -126,7 +131,7 @@ class Watcher:
         # Name → since when a program writes it, by the monotonic clock.
         self._open_since: dict[str, float] = {}
         # The kernel's limits allow no watch for some folder.
-        self._is_blind = False
+        self.is_blind = False
         # For `take_changed`.
         self._flushed: set[str] | None = None
         self._fetched: set[str] = set()
@@ -149,9 +154,9 @@ class Watcher:
         self._flushed = names
         # git links its objects into place, so they are never closed. They must not be sent later than their ref.
         self._finished.update(name for name in names if "/objects/" in f"/{name}")
-        if self._is_blind or len(names) > MAX_SINGLE_FILES or not self._sync_files(names):
+        if self.is_blind or len(names) > MAX_SINGLE_FILES or not self._sync_files(names):
             writeback.sync_file_system(self.folder.path)
-        return bool(names) or self._is_blind
+        return bool(names) or self.is_blind
 
     def unfinished(self) -> list[int]:
         """Returns the inodes of the files that are being written."""
@@ -170,7 +175,7 @@ class Watcher:
 
     def take_changed(self) -> tuple[set[str] | None, set[str]]:
         """Returns the names of the last `flush`, or None if they are unknown, and those that came from another node."""
-        if self._is_blind and self._doubted_at == math.inf:
+        if self.is_blind and self._doubted_at == math.inf:
             self.doubt_all()
         if time.monotonic() < self._doubted_at + DOUBT_S:
             return self._flushed, self._fetched
@@ -184,7 +189,7 @@ class Watcher:
     def _watch_all(self) -> None:
         if self.inotify is not None:
             os.close(self.inotify)
-        self.inotify, self._is_blind = None, False
+        self.inotify, self.is_blind = None, False
         self._parents, self._open_since = {}, {}
         try:
             self.inotify = inotify.open_inotify()
@@ -197,7 +202,7 @@ class Watcher:
         self._changed = set()
 
     def _watch(self, name: str) -> None:
-        if self.inotify is None or self._is_blind:
+        if self.inotify is None or self.is_blind:
             return
         try:
             mask = WATCHED | inotify.ONLY_FOLDER | inotify.DO_NOT_FOLLOW
@@ -209,7 +214,7 @@ class Watcher:
 
     def _go_blind(self, error: OSError) -> None:
         print(f"{self.folder.path} can't be watched ({error}). Its whole disk is synced instead.", flush=True)
-        self._is_blind = True
+        self.is_blind = True
 
     def _collect(self) -> bool:
         """Returns False if the kernel has dropped events."""

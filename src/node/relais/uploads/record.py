@@ -51,7 +51,7 @@ def read_records(state: Path) -> dict[str, FolderRecord]:
 
 
 def write_records(state: Path, records: dict[str, FolderRecord]) -> None:
-    """troubles.py reads this file, too. The empty file `behind` is for hand-over.pl."""
+    """troubles.py reads this file, too. The empty file `behind` is for hand_over/."""
     replace_text(state / "examined.json", json.dumps({folder: asdict(each) for folder, each in records.items()}))
     if any(each.is_behind for each in records.values()):
         (state / "behind").touch()
@@ -66,7 +66,7 @@ def write_held(folder: Folder, record: FolderRecord | None) -> None:
 
 
 def write_patterns(folder: Folder, name: str, patterns: list[str]) -> None:
-    """Writes a file in the marker, and includes it in .stignore. databases.pl writes the same line."""
+    """Writes a file in the marker, and includes it in .stignore. sqlite/search.py writes the same line."""
     include = f"#include .stfolder/{name}"
     replace_if_other(folder.marker / name, "".join(f"{pattern}\n" for pattern in patterns))
     ignore_file = folder.path / ".stignore"

@@ -6,11 +6,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from xml.etree import ElementTree
 
+from relais.clients.syncthing import SNAPSHOTS
 from relais.system import paths
 from relais.system.addresses import is_local
 
-# The id of the folder with the snapshots of SQLite databases.
-SNAPSHOTS = "relais-databases"
 _OF_SYNCTHING = {".stfolder", ".stignore", ".stversions"}
 
 
@@ -37,7 +36,7 @@ class Folder:
 
     def has_visitors(self) -> bool:
         """Returns whether this node has the service's address. In a move, the folder has to be here, too."""
-        mark = Path(paths.ELSEWHERE, f"files{self.path}".replace("/", ":"))
+        mark = paths.files_elsewhere(self.path)
         return self.address is not None and is_local(self.address) and not os.path.exists(mark)
 
     def is_copied(self, name: str) -> bool:

@@ -155,7 +155,7 @@ def report_power_cut(user: str, folders: list[str], away: list[str]) -> Iterator
 
 
 def report_databases(user: str, away: list[str]) -> Iterator[Trouble]:
-    """SQLite entries that only one node has, and databases without a new snapshot: see databases.pl."""
+    """SQLite entries that only one node has, and databases without a new snapshot: see sqlite/."""
     for file in sorted(glob.glob(f"{STATES}/{user}/databases/*/entries/*.sql")):
         path, count = count_entries(file)
         if count:

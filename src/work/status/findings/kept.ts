@@ -20,12 +20,12 @@ const anything: Omit<Kept, 'patterns'> = {
 };
 
 export const judgeKept = (thing: KeptThing, host: string, place: Place): Diagnostic => {
-  const { code, what, remedy, isNote } = keptPlaces[thing.place ?? -1]?.kept ?? anything;
+  const { code, what, remedy, putBack, isNote } = keptPlaces[thing.place ?? -1]?.kept ?? anything;
   const path = quote(thing.path);
   return (isNote ? note : warning)(code, {
     ...{ host, place },
     message: `${visible(thing.path)} on ${host} has ${what} (${[sizeText(thing), `since ${timeOf(thing)}`].join(', ')}).`,
-    remedy: `To look into it, type on ${host}: ${remedy(path)}\nWhen nothing in it is needed any more, delete it there: rm -r ${path}`,
+    remedy: `To look into it, type on ${host}: ${remedy(path)}\n${putBack ? `To put back those that the site lacks, type there: ${putBack(path)}\n` : ''}When nothing in it is needed any more, delete it there: rm -r ${path}`,
   });
 };
 

@@ -2,7 +2,7 @@
 
 What is written there reaches no visitor. It is saved before it is replaced, in the volume's home:
 
-    folders                    those that are only a copy on this node. `relais plan` and hand-over.pl read it
+    folders                    those that are only a copy on this node. `relais plan` and `hand-over` read it
     copied/HASH                has the time of a folder's last copy
     before-volume-DATE/PATH    what differed when a folder became a copy
     changed-on-spare/PATH      the last content of each file that was written there since

@@ -1,33 +1,36 @@
-#!/usr/bin/python3
-# Made by relais: prints what only an SQLite database that was set aside has, as SQL that enters it into the live one.
-#
-#   missing-rows all KEPT DATABASE [BEFORE]       BEFORE: what both had last, so that only what was written since counts
-#   missing-rows entered KEPT DATABASE [BEFORE]   what is left after that SQL was run: rows may have another number then
-#
-# It prints nothing if DATABASE has everything. All are only read.
-# Runs as their owner, for the program `databases` next to it.
-import os, sqlite3, sys, urllib.parse
+"""The program `missing-rows` prints what only a database that was set aside has, as SQL for the live one.
+
+all KEPT DATABASE [BEFORE]       BEFORE is what both had last, so that only what was written since counts
+entered KEPT DATABASE [BEFORE]   what is left after that SQL was run: rows may have another number then
+
+All are only read.
+"""
+
+import os
+import sqlite3
+import sys
+from collections.abc import Iterator
+from sqlite3 import Connection
+
+from relais.sqlite.opening import act_as_owner_of, address_of
 
 
-def act_as_owner_of(path: str) -> None:
-    """Only in volumes whose files have several owners."""
-    if "RELAIS_OWNER" in os.environ:
-        sys.path.append(os.path.realpath("/usr/local/lib/relais/python/current"))
-        from relais.uploads import act_as
-
-        act_as.act_as_owner_of(path)
-
-
-def address(path, options):
-    return f"file:{urllib.parse.quote(os.fsencode(path))}?{options}"
+def main() -> None:
+    if len(sys.argv) not in (4, 5) or sys.argv[1] not in ("all", "entered"):
+        sys.exit(__doc__)
+    try:
+        for statement in list_missing(*sys.argv[1:]):
+            sys.stdout.buffer.write(os.fsencode(f"{statement}\n"))
+    except sqlite3.Error as error:
+        sys.exit(f"{sys.argv[2]}: {error}")
 
 
-def named(name):
+def named(name: str) -> str:
     return '"' + name.replace('"', '""') + '"'
 
 
 class Table:
-    def __init__(self, source, name, schemas):
+    def __init__(self, source: Connection, name: str, schemas: list[str]) -> None:
         """`schemas`: those of `live` and `before` that have the table, too."""
         self.name, self.schemas = named(name), schemas
         # A hidden column is computed.
@@ -44,7 +47,7 @@ class Table:
             else None
         )
 
-    def is_in(self, schema, columns):
+    def is_in(self, schema: str, columns: list[str]) -> str:
         """SQL for: the row of `own` is in that schema, judged by these columns. `=` finds keys by their index."""
         if schema not in self.schemas or not columns:
             return "false"
@@ -52,14 +55,14 @@ class Table:
         return f"exists (select 1 from {schema}.{self.name} other where {same})"
 
 
-def print_missing(mode, kept, database, before=None):
+def list_missing(mode: str, kept: str, database: str, before: str = "") -> Iterator[str]:
     act_as_owner_of(database)
     # Nobody writes those that were set aside.
-    source = sqlite3.connect(address(kept, "immutable=1"), uri=True)
-    source.text_factory = lambda text: text.decode(errors="surrogateescape")
-    source.execute("attach ? as live", [address(database, "mode=ro")])
+    source = sqlite3.connect(address_of(kept, "immutable=1"), uri=True)
+    source.text_factory = os.fsdecode
+    source.execute("attach ? as live", [address_of(database, "mode=ro")])
     if before:
-        source.execute("attach ? as before", [address(before, "immutable=1")])
+        source.execute("attach ? as before", [address_of(before, "immutable=1")])
     tables = source.execute(
         "select name, sql from main.sqlite_master where type = 'table' and name not like 'sqlite_%' order by rowid"
     ).fetchall()
@@ -70,19 +73,18 @@ def print_missing(mode, kept, database, before=None):
             continue
         schemas = [each for each in ("live", "before")[: 2 if before else 1] if has_table(source, each, name)]
         if "live" not in schemas:
-            print(f"{sql};")
-        for statement in statements(source, Table(source, name, schemas), mode):
-            print(statement)
+            yield f"{sql};"
+        yield from statements(source, Table(source, name, schemas), mode)
 
 
-def has_table(source, schema, name):
+def has_table(source: Connection, schema: str, name: str) -> bool:
     return (
         source.execute(f"select 1 from {schema}.sqlite_master where type = 'table' and name = ?", [name]).fetchone()
         is not None
     )
 
 
-def statements(source, table, mode):
+def statements(source: Connection, table: Table, mode: str) -> Iterator[str]:
     listed = ", ".join(table.columns)
     quoted = ", ".join(f"quote(own.{each})" for each in table.columns)
     if not table.keys and table.schemas:
@@ -103,22 +105,22 @@ def statements(source, table, mode):
             else table.is_in("live", table.keys)
         )
         rows = source.execute(f"select {quoted}, {has_changed} from main.{table.name} own where not {is_known}")
-    for *values, has_changed in rows:
-        if not has_changed:
-            entered = ", ".join(free_number(table, name, value) for name, value in zip(table.columns, values))
+    for *values, is_changed in rows:
+        if not is_changed:
+            entered = ", ".join(free_number(table, *each) for each in zip(table.columns, values, strict=True))
             yield f"INSERT INTO {table.name} ({listed}) VALUES ({entered});"
         elif mode == "all":
-            yield from change(source, table, dict(zip(table.columns, values)))
+            yield from change(source, table, dict(zip(table.columns, values, strict=True)))
 
 
-def free_number(table, name, value):
+def free_number(table: Table, name: str, value: str) -> str:
     """A new entry may have the number of a lost one by now. Then the lost one gets the next free number."""
     if name != table.number:
         return value
     return f"CASE WHEN EXISTS (SELECT 1 FROM {table.name} WHERE {name} = {value}) THEN NULL ELSE {value} END"
 
 
-def change(source, table, values):
+def change(source: Connection, table: Table, values: dict[str, str]) -> Iterator[str]:
     """A row that both had is changed only if nobody has changed it since."""
     key = " AND ".join(f"{name} = {values[name]}" for name in table.keys)
     if "before" not in table.schemas:
@@ -126,18 +128,8 @@ def change(source, table, values):
     former = source.execute(
         f"select {', '.join(f'quote({name})' for name in table.columns)} from before.{table.name} where {key}"
     ).fetchone()
-    changed = [(name, then) for name, then in zip(table.columns, former) if then != values[name]]
+    changed = [(name, then) for name, then in zip(table.columns, former, strict=True) if then != values[name]]
     new = ", ".join(f"{name} = {values[name]}" for name, _ in changed)
     yield (
         f"UPDATE {table.name} SET {new} WHERE {key} AND {' AND '.join(f'{name} IS {then}' for name, then in changed)};"
     )
-
-
-if __name__ == "__main__":
-    if len(sys.argv) not in (4, 5) or sys.argv[1] not in ("all", "entered"):
-        sys.exit("usage: missing-rows all|entered KEPT DATABASE [BEFORE]")
-    sys.stdout.reconfigure(encoding="utf-8", errors="surrogateescape")
-    try:
-        print_missing(*sys.argv[1:])
-    except sqlite3.Error as error:
-        sys.exit(f"{sys.argv[2]}: {error}")
