@@ -87,6 +87,13 @@ it('sets aside what people had on the machine before the first copy, also when t
   expect(textOf('own/srv/shop/orders.csv')).toBe('a new one');
 });
 
+it('leaves alone the folders of a mirrored volume', () => {
+  put('notes/copied', 'state-volumes/web/folders', 'own/srv/shop/uploads/picture', 'other/srv/shop/uploads/picture');
+  writeFileSync(path.join(root, 'state-volumes/web/folders'), `${root}/own/srv/shop/uploads\n`);
+  unpack(['srv']);
+  expect(textOf('own/srv/shop/uploads/picture')).toBe('own/srv/shop/uploads/picture');
+});
+
 it('leaves alone what the machine has written itself since the last copy, and folders that are copied all the time', async () => {
   mkdirSync(path.join(root, 'notes'));
   put('own/srv/shop/page', 'own/srv/shop/old', 'own/srv/shop/uploads/picture', 'own/srv/shop/orders.db');

@@ -30,14 +30,17 @@ if [ -e "$since" ]; then
   sort -u "$changed" | comm -23 - "$packaged" >"$stays"
   cp "$stays" "$folder/own.new" && sync "$folder/own.new" && mv "$folder/own.new" "$folder/own" || exit
 fi
-# Folders that are copied all the time stay anyway.
-[ ! -e /etc/relais/hand-over ] || cut -d ' ' -f 3- /etc/relais/hand-over >"$packaged"
-[ -e /etc/relais/hand-over ] || : >"$packaged"
+# Folders that are copied all the time, or are on a volume, stay anyway.
+replicated() {
+  [ ! -e /etc/relais/hand-over ] || cut -d ' ' -f 3- /etc/relais/hand-over
+  for file in /var/lib/relais-volumes/*/folders; do [ ! -e "$file" ] || cat "$file" || return; done
+}
+replicated >"$packaged" || exit
 awk 'FILENAME == ARGV[1] { folders[$0 "/"]; next }
   { for (folder in folders) if (index($0, folder) == 1) next; print }' "$packaged" "$stays"
 # SQLite has changes in files beside the database: they belong together.
 sed -i -E 's/^\/?(.*)$/\1/; s/^(.*)-(wal|shm|journal)$/\1/; s/^.*$/&\n&-wal\n&-shm\n&-journal/' "$stays"
-[ ! -e /etc/relais/hand-over ] || cut -d ' ' -f 3- /etc/relais/hand-over | sed 's/^\///' >>"$stays"
+replicated | sed 's/^\///' >>"$stays"
 
 # A link changes the time by which the files above were found.
 sort -u /var/lib/dpkg/info/*.list >"$packaged"
