@@ -22,14 +22,6 @@ const lines = (...paths: readonly string[]): number => lengths(...paths).reduce(
 const matches = (pattern: string, ...paths: readonly string[]): number => grep('-hoE', pattern, ...paths).length;
 const filesWith = (pattern: string, ...paths: readonly string[]): number => grep('-lE', pattern, ...paths).length;
 
-const copies = [
-  'src/*/uploads/*',
-  'src/*/sqlite/*',
-  'src/contracts/uploads.ts',
-  'src/node/relais/contracts/uploads.py',
-];
-const ofCopies = copies.map((each) => `:!${each}`);
-
 /** Scripts read these names in relais's JSON, so they stay: a kind of progress, a code, and a key of the arbiter's status. */
 const isOurWord = (line: string): boolean => !/'said'|not-said|said\?: string|said: answer|[{,] said \}/.test(line);
 
@@ -71,8 +63,7 @@ const ceilings: readonly (readonly [string, number, () => number])[] = [
     () => matches("^(export .*|\\}) from '\\./", ':(glob)src/subjects/*.ts', ':!*.test.ts'),
   ],
   ['files that build an old commit', 0, () => filesWith('worktree', 'test/*.ts', 'bench', ':!test/ceilings.*')],
-  ['said, in the place of output', 0, () => grep('-hw', 'said', ...code, ...ofCopies).filter(isOurWord).length],
-  ['said, in the copies of files and SQLite', 31, () => matches('\\bsaid\\b', ...copies, ':!*.test.ts')],
+  ['said, in the place of output', 0, () => grep('-hw', 'said', ...code).filter(isOurWord).length],
   ['Wishes, in the place of Options', 0, () => matches('Wishes', ...code)],
 ];
 

@@ -14,7 +14,7 @@ export const troubleSchema = z.object({
   strangers: z.array(z.string()).optional(),
   /** It may be over soon, because Syncthing or a node is just starting. */
   passing: z.boolean().optional(),
-  said: z.string().optional(),
+  why: z.string().optional(),
   /** Some of the files, and their total number. */
   count: z.number().optional(),
   items: z.number().optional(),

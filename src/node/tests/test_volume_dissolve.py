@@ -54,7 +54,7 @@ class Dissolve(unittest.TestCase):
         elif words[:2] == ("systemctl", "start"):
             with open(f"{self.volume.folder}/db/data", "a") as file:
                 file.write(" +1")
-        return ":relais-volume-7 - [0:0]\n-A INPUT -i podman1 -j relais-volume-7\n-A INPUT -j relais-volume-70\n"
+        return ":relais-hold-7 - [0:0]\n-A INPUT -i podman1 -j relais-hold-7\n-A INPUT -j relais-hold-70\n"
 
     def leave(self):
         for verb in (dissolve.check, dissolve.prepare, dissolve.keep):
@@ -80,7 +80,7 @@ class Dissolve(unittest.TestCase):
     def test_only_its_own_rules_are_deleted(self):
         self.leave()
         changes = next(each for each in self.commands if each.startswith("iptables-restore")).splitlines()[1:-1]
-        self.assertEqual(changes, [f"{verb} relais-volume-7" for verb in ("-D INPUT -i podman1 -j", "-F", "-X")])
+        self.assertEqual(changes, [f"{verb} relais-hold-7" for verb in ("-D INPUT -i podman1 -j", "-F", "-X")])
 
     def test_a_copy_that_may_be_behind_is_refused(self):
         self.state = {"isComplete": False}

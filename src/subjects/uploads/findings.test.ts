@@ -32,10 +32,10 @@ const findingsOf = (
 
 it.each<[Partial<CopyTrouble>, string, RegExp, RegExp]>([
   [{ kind: 'stopped', user: 'www-data' }, 'error', /does not run there/, /systemctl restart relais-files@www-data/],
-  [{ kind: 'stopped', user: 'www-data', passing: true, said: 'timed out' }, 'warning', /timed out there/, /uptime/],
+  [{ kind: 'stopped', user: 'www-data', passing: true, why: 'timed out' }, 'warning', /timed out there/, /uptime/],
   [{ kind: 'stopped', user: 'www-data', passing: true }, 'warning', /is starting there/, /Wait a minute/],
   [
-    { kind: 'unconnected', peer: 'lan-slave', said: 'timed out' },
+    { kind: 'unconnected', peer: 'lan-slave', why: 'timed out' },
     'error',
     /no connection \(timed out\)/,
     /TCP port 22000/,
@@ -47,12 +47,12 @@ it.each<[Partial<CopyTrouble>, string, RegExp, RegExp]>([
     /relais apply/,
   ],
   [
-    { kind: 'unconnected', peer: 'lan-slave', said: 'timed out', passing: true },
+    { kind: 'unconnected', peer: 'lan-slave', why: 'timed out', passing: true },
     'warning',
     /connecting again/,
     /Wait a minute/,
   ],
-  [{ kind: 'folder-error', said: 'folder marker missing' }, 'error', /empty or not mounted/, /mount -a/],
+  [{ kind: 'folder-error', why: 'folder marker missing' }, 'error', /empty or not mounted/, /mount -a/],
   [
     { kind: 'missing', peers: ['x'], count: 1, names: ['film.mp4'] },
     'error',
@@ -81,9 +81,9 @@ it.each<[Partial<CopyTrouble>, string, RegExp, RegExp]>([
     /2 entries .* only lan-slave had them/,
     /Type on lan-\w+: .* && runuser -u www-data -- sqlite3 -bail '\/srv\/it'\\''s.db' .* <\/var\/a.sql && rm \/var\/a.sql\n.* -- truncate -s 0 \/var\/a.sql$/,
   ],
-  [{ kind: 'no-snapshot', said: 'locked', at: 0 }, 'warning', /is not replicated since .* locked/, /journalctl/],
+  [{ kind: 'no-snapshot', why: 'locked', at: 0 }, 'warning', /is not replicated since .* locked/, /journalctl/],
   [{ kind: 'not-read', count: 1, names: ['a (file changed during hashing)'] }, 'warning', /not replicated/, /pauses/],
-  [{ kind: 'unwatched', said: 'no space left on device' }, 'warning', /late/, /max_user_watches/],
+  [{ kind: 'unwatched', why: 'no space left on device' }, 'warning', /late/, /max_user_watches/],
   [{ kind: 'late', count: 2, names: ['a', 'b'] }, 'warning', /2 new files .* replicated late/, /systemctl restart/],
   [{ kind: 'deleted', count: 400, at: 0 }, 'warning', /400 files .* deleted/, /relais files restore/],
   [{ kind: 'written-here', names: ['a'] }, 'warning', /writes into/, /cron/],

@@ -73,8 +73,8 @@ const judge = (trouble: CopyTrouble, seen: Seen): readonly Diagnostic[] => {
   const { host, place } = seen;
   const words = wordsFor(trouble, seen);
   if (words === undefined) return [];
-  const { severity, ...said } = words;
-  const about = { host, place, ...said };
+  const { severity, ...texts } = words;
+  const about = { host, place, ...texts };
   if (severity === 'red') return [fault('status/not-copied', about)];
   return [(severity === 'yellow' ? warning : note)(codes[trouble.kind] ?? 'status/not-copied', about)];
 };
@@ -105,9 +105,9 @@ const wordsFor = (trouble: CopyTrouble, seen: Seen): Words | undefined =>
 
 /** Returns the parts of the sentences: `folder` and `names` are ready to print, `file` is the first name as it is. */
 const partsOf = (trouble: CopyTrouble, seen: Seen) => {
-  const { user = '', peer = '', said = '', count = 0, items = 0, names = [] } = trouble;
+  const { user = '', peer = '', why = '', count = 0, items = 0, names = [] } = trouble;
   return {
-    ...{ ...trouble, ...seen, user, peer, said, count, items },
+    ...{ ...trouble, ...seen, user, peer, why, count, items },
     folder: trouble.folders.map(visible).join(', '),
     names: names.map(visible).join(', ') + (count > 3 ? ', …' : ''),
     file: names[0] ?? '',
@@ -117,8 +117,8 @@ const partsOf = (trouble: CopyTrouble, seen: Seen) => {
 
 /** The words for each kind of trouble that src/node/relais/uploads/troubles.py reports. */
 const wordsByKind: Readonly<Record<string, (parts: ReturnType<typeof partsOf>) => Words | undefined>> = {
-  stopped: ({ folder, host, user, passing, said }) => {
-    if (said === 'timed out')
+  stopped: ({ folder, host, user, passing, why }) => {
+    if (why === 'timed out')
       return {
         severity: passing ? 'yellow' : 'red',
         message: `${folder} may not be replicated to and from ${host}: a query to ${copyUnit(user)} timed out there.`,
@@ -137,7 +137,7 @@ const wordsByKind: Readonly<Record<string, (parts: ReturnType<typeof partsOf>) =
     };
   },
   'new-key': ({ folder, host }) => newKey(folder, host),
-  unconnected: ({ folder, host, peer, strangers = [], user, said, passing, online }) => {
+  unconnected: ({ folder, host, peer, strangers = [], user, why, passing, online }) => {
     if (!online.has(peer)) return undefined;
     if (strangers.length > 0) return newKey(folder, peer);
     if (passing)
@@ -148,12 +148,12 @@ const wordsByKind: Readonly<Record<string, (parts: ReturnType<typeof partsOf>) =
       };
     return {
       severity: 'red',
-      message: `${folder} is not replicated between ${[host, peer].toSorted().join(' and ')}: they have no connection${said === '' ? '' : ` (${visible(said)})`}.`,
+      message: `${folder} is not replicated between ${[host, peer].toSorted().join(' and ')}: they have no connection${why === '' ? '' : ` (${visible(why)})`}.`,
       remedy: `The nodes must reach each other on TCP port 22000: check firewalls between them. ${copyUnit(user)} must run on both: relais apply starts it.`,
     };
   },
-  'folder-error': ({ folder, host, said }) =>
-    /marker|path missing|no such file/i.test(said)
+  'folder-error': ({ folder, host, why }) =>
+    /marker|path missing|no such file/i.test(why)
       ? {
           severity: 'red',
           message: `${folder} on ${host} is empty or not mounted, so it is not replicated. Nothing was deleted on the other nodes.`,
@@ -161,7 +161,7 @@ const wordsByKind: Readonly<Record<string, (parts: ReturnType<typeof partsOf>) =
         }
       : {
           severity: 'red',
-          message: `${folder} is not replicated to ${host}: ${visible(said)}.`,
+          message: `${folder} is not replicated to ${host}: ${visible(why)}.`,
           remedy: `Check the free space and the owner on ${host}: df -h ${folder}; ls -ld ${folder}\nrelais tries again within a minute.`,
         },
   'not-copied': ({ folder, folders, host, user, count, names }) => ({
@@ -217,10 +217,10 @@ const wordsByKind: Readonly<Record<string, (parts: ReturnType<typeof partsOf>) =
     message: `${count} files of ${folder} were deleted at ${timeOf(at)}. The other nodes still have them.`,
     remedy: `If this was a mistake, restore them: relais files restore ${quote(folders[0] ?? '')} --since ${timeOf(at)}`,
   }),
-  unwatched: ({ folder, host, said }) => ({
+  unwatched: ({ folder, host, why }) => ({
     severity: 'yellow',
-    message: `Syncthing on ${host} is not told of all new files in ${folder}: ${visible(said)}. They are replicated up to two minutes late.`,
-    remedy: /inotify|no space left|too many/i.test(said)
+    message: `Syncthing on ${host} is not told of all new files in ${folder}: ${visible(why)}. They are replicated up to two minutes late.`,
+    remedy: /inotify|no space left|too many/i.test(why)
       ? `Let it watch more folders. Type on ${host}: sysctl fs.inotify.max_user_watches=4194304; systemctl restart ${copyUnit('*')}`
       : `See why on ${host}: journalctl -u 'relais-files@*' -n 20`,
   }),
@@ -249,10 +249,10 @@ const wordsByKind: Readonly<Record<string, (parts: ReturnType<typeof partsOf>) =
       remedy: `Read them there. If none refers to the number of another, enter them. Type on ${serving ?? 'the node with the address'}: ${enter}\nOtherwise repeat them in the application, and empty the list. ${peer} keeps its copy of the database: ${dismiss}`,
     };
   },
-  'no-snapshot': ({ folder, folders, host, asUser, said, at }) => ({
+  'no-snapshot': ({ folder, folders, host, asUser, why, at }) => ({
     severity: 'yellow',
-    message: `${folder} on ${host} is not replicated since ${timeOf(at)}: ${visible(said)}`,
-    remedy: /write-ahead log/.test(said)
+    message: `${folder} on ${host} is not replicated since ${timeOf(at)}: ${visible(why)}`,
+    remedy: /write-ahead log/.test(why)
       ? `Give it one. Type on ${host}: ${sqliteOn(asUser, folders)} 'pragma journal_mode = wal'`
       : `See whether its program has locked it, and whether the disk is full: journalctl -u relais-hand-over -n 20`,
   }),

@@ -17,7 +17,7 @@ class Trouble(TypedDict):
     peers: NotRequired[list[str]]
     strangers: NotRequired[list[str]]
     passing: NotRequired[bool]
-    said: NotRequired[str]
+    why: NotRequired[str]
     count: NotRequired[float]
     items: NotRequired[float]
     names: NotRequired[list[str]]

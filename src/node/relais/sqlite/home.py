@@ -38,7 +38,7 @@ class Behind(TypedDict):
 
 class Failing(TypedDict):
     since: int
-    said: str
+    why: str
 
 
 class Notes(TypedDict, total=False):
@@ -81,7 +81,7 @@ def note_seen(notes: Notes, seen: str) -> None:
 
 def note_failing(notes: Notes, error: OSError) -> None:
     since = notes["failing"]["since"] if "failing" in notes else int(time.time())
-    notes["failing"] = {"since": since, "said": str(error)}
+    notes["failing"] = {"since": since, "why": str(error)}
 
 
 def key_of(path: str) -> str:

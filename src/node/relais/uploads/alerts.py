@@ -93,10 +93,10 @@ def describe(trouble: Trouble) -> str:
         "deleted": f"{trouble.get('count')} files in {folder} were deleted. The other nodes still have them.",
         "held": f"Files of {folder} on {HERE} are not copied until they were compared with another node's.",
         "unflushed": f"A power cut of {HERE} would lose the last 30 s of files in {folder}.",
-        "unwatched": f"New files in {folder} may be copied late: {trouble.get('said')}",
+        "unwatched": f"New files in {folder} may be copied late: {trouble.get('why')}",
         "late": f"{trouble.get('count')} files of {folder} were copied late: {names}.",
         "rows-kept": f"{trouble.get('count')} entries of {folder} are missing on the site. They are in {names}.",
-        "no-snapshot": f"{folder} is not copied: {trouble.get('said')}",
+        "no-snapshot": f"{folder} is not copied: {trouble.get('why')}",
         "rows-away": f"{folder}: what was last written on {trouble.get('peer')} is still on its disk.",
         "written-here": f"Something on {HERE} writes into {folder}, though visitors are on another node: {names}.",
     }[trouble["kind"]]

@@ -24,7 +24,7 @@ def look_at_copy(copy: Copy, record: WatchRecord) -> tuple[list[Trouble], list[F
     try:
         own = syncthing.ask("GET", "system/status")["myID"]
     except OSError as error:
-        return [{"kind": "stopped", "user": user, "folders": folders, "said": str(error)}], []
+        return [{"kind": "stopped", "user": user, "folders": folders, "why": str(error)}], []
     connections, members = syncthing.ask("GET", "system/connections")["connections"], copies.list_members()
     others = {device: name for device, name in devices.items() if device != own}
     away = [
@@ -55,7 +55,7 @@ def report_unconnected(syncthing: Syncthing, copy: Copy, away: list[str], member
     strangers = [each.get("address", "") for each in (syncthing.ask("GET", "cluster/pending/devices") or {}).values()]
     for name in away:
         why = why_unreachable(copy.user, name) if name in members else ""
-        found: Trouble = {"kind": "unconnected", "user": copy.user, "folders": copy.folders, "peer": name, "said": why}
+        found: Trouble = {"kind": "unconnected", "user": copy.user, "folders": copy.folders, "peer": name, "why": why}
         if strangers:
             found["strangers"] = strangers
         yield found
@@ -84,7 +84,7 @@ def report_lacking(
         if not lacks or not is_stuck(syncthing, folder, device, notes.get("lacking", {}).get(name)):
             continue
         if reason := why_unreachable(user, name):
-            yield {"kind": "unconnected", "user": user, "folders": [folder], "peer": name, "said": reason}
+            yield {"kind": "unconnected", "user": user, "folders": [folder], "peer": name, "why": reason}
         else:
             yield {"kind": "incomplete", "folders": [folder], "peer": name, "count": lacks, "items": state["items"]}
 
@@ -114,11 +114,11 @@ def look_at_folder(syncthing: Syncthing, user: str, folder: str, away: list[str]
     }
     troubles: list[Trouble] = []
     if status.get("error"):
-        troubles.append({"kind": "folder-error", "folders": [folder], "said": status["error"]})
+        troubles.append({"kind": "folder-error", "folders": [folder], "why": status["error"]})
     if errors := copies.list_errors(syncthing, folder):
         troubles += sort_errors(folder, user, errors, max(status["errors"], status.get("pullErrors", 0)))
     if status.get("watchError"):
-        troubles.append({"kind": "unwatched", "folders": [folder], "said": status["watchError"]})
+        troubles.append({"kind": "unwatched", "folders": [folder], "why": status["watchError"]})
     if need and away:
         troubles.append({"kind": "missing", "folders": [folder], "peers": away, "count": need, "names": names[:3]})
     return state, troubles
@@ -166,8 +166,8 @@ def report_databases(user: str, away: list[str]) -> Iterator[Trouble]:
         if behind and behind["node"] in away:
             yield {"kind": "rows-away", "folders": [path], "peer": behind["node"], "at": behind["at"]}
         if failing:
-            since, why = failing["since"], failing["said"]
-            yield {"kind": "no-snapshot", "user": user, "folders": [path], "at": since, "said": why}
+            since, why = failing["since"], failing.get("why", "")
+            yield {"kind": "no-snapshot", "user": user, "folders": [path], "at": since, "why": why}
 
 
 def count_entries(file: str) -> tuple[str, int]:
