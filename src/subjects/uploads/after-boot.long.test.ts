@@ -1,6 +1,15 @@
 /** A node that may have lost something never teaches one that has not. With the real Syncthing, on loopback. */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, readFileSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import {
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, describe, expect, it, type TestContext, vi } from 'vitest';
@@ -48,7 +57,31 @@ const moment = async (): Promise<number> => {
 };
 
 describe.concurrent('after a boot', { timeout: 240_000 }, () => {
-  beforeAll(() => needPackage('syncthing', 'syncthing', () => {}), 600_000);
+  beforeAll(async () => {
+    for (const name of ['syncthing', 'rsync']) await needPackage(name, name, () => {});
+  }, 600_000);
+
+  it('rsync --delete on the node with the visitors counts, and an emptied folder does not', async (test) => {
+    const [one, two] = await pairWith({ changed: 'old', gone: 'gone' }, test);
+    const [source, empty] = [path.join(one.state, 'new'), path.join(one.state, 'empty')];
+    const replaceBy = (folder: string) => execFileSync('rsync', ['-a', '--delete', `${folder}/`, one.uploads]);
+    for (const folder of [source, empty]) mkdirSync(folder);
+    const files = { changed: 'the new one', added: 'added' };
+    write({ ...one, uploads: source }, files);
+    one.startFlush();
+    await vi.waitFor(() => statSync(path.join(one.state, 'noticed/.lock')), patience);
+    write(one, { seen: 'by flush' });
+    await vi.waitFor(() => expect(readdirSync(path.join(one.state, 'noticed'))).toHaveLength(2), patience);
+    await allHave([one, two], { changed: 'old', gone: 'gone', seen: 'by flush' });
+    replaceBy(empty);
+    await sleep(5000);
+    expect(readdirSync(one.uploads)).toEqual([]);
+    replaceBy(source);
+    await vi.waitFor(() => expect(one.log()).toContain('Its files count'), patience);
+    await one.scan();
+    await allHave([one, two], files);
+    expect(two.versions()).toContain('gone');
+  });
 
   it('of a node that lost its power, no empty, short or missing file reaches the other one', async (test) => {
     const [one, two] = await pairWith({ old: 'old', gone: 'gone' }, test);

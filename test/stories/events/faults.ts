@@ -18,20 +18,17 @@ export const untilTakenOver = async (scene: Scene, lost: string): Promise<void> 
   }, limitMs);
 };
 
-const powerCutAfter = (prepare?: (scene: Scene, active: string) => Promise<void>): StoryEvent => ({
-  name: 'power cut',
-  happen: async (scene) => {
-    const { active } = await scene.roles();
-    await scene.fail([active], async () => {
-      await prepare?.(scene, active);
-      await scene.inLab('power', 'off', active);
-    });
-    await untilTakenOver(scene, active);
-    await scene.powerOn(active);
-  },
-});
+const cutPower = async (scene: Scene, prepare?: () => Promise<void>): Promise<void> => {
+  const { active } = await scene.roles();
+  await scene.fail([active], async () => {
+    await prepare?.();
+    await scene.inLab('power', 'off', active);
+  });
+  await untilTakenOver(scene, active);
+  await scene.powerOn(active);
+};
 
-export const powerCut = powerCutAfter();
+export const powerCut: StoryEvent = { name: 'power cut', happen: (scene) => cutPower(scene) };
 
 /** Stops the process that sends the WAL to the standby. Returns when a commit waits for it, or two more rows have come without it. */
 const stallReplication = `set -e; cd /
@@ -45,10 +42,17 @@ until [ "$(ask "SELECT last_value > $last + 1 OR EXISTS (SELECT FROM pg_stat_act
 const stallCopies = "systemctl kill --signal=STOP relais-sessions.service 'relais-stack-link-*' && sleep 2.2";
 
 /** An asynchronous copy is usually only a millisecond behind, so a plain power cut would rarely cost it a row, a login or a key. */
-export const powerCutWithLag = powerCutAfter(async ({ admin, nodes }, active) => {
-  await admin.on(active, stallCopies);
-  await admin.on(active, stallReplication, nodes.find((node) => node !== active) ?? '');
-});
+export const powerCutWithLag: StoryEvent = {
+  name: 'power cut',
+  happen: async (scene) => {
+    const { active, spare } = await scene.roles();
+    await cutPower(scene, async () => {
+      await scene.admin.on(active, stallCopies);
+      await scene.admin.on(active, stallReplication, spare);
+    });
+    await deleteKeysSetAside(scene, active);
+  },
+};
 
 export const cutLink: StoryEvent = {
   name: 'cut link',
@@ -62,7 +66,7 @@ export const cutLink: StoryEvent = {
 };
 
 /**
- * A node without a cable accepts writes to Valkey for some seconds, from requests that it had already. They are set aside, and the admin deletes them
+ * A node without a cable, or with a stalled link, accepts writes to Valkey for some seconds, from requests that it had already. They are set aside, and the admin deletes them
  * as `status` says. The probes look only at the keys in use.
  */
 const deleteKeysSetAside = ({ admin }: Scene, node: string): Promise<void> =>

@@ -153,7 +153,7 @@ class Home:
 
     def start_of(self, path: str) -> str:
         """Changes with a boot, and with the disk of a database."""
-        return f"{self.boot} {marker.st_ino if (marker := live.marker_of(path)) else ''}"
+        return f"{self.boot} {live.marker_of(path)}"
 
     def is_unchecked(self, path: str) -> bool:
         return path in self.known and self.known[path].get("checked") != self.start_of(path)

@@ -4,7 +4,8 @@ import os
 import time
 from contextlib import suppress
 
-from relais.system.files import sync_path
+from relais.system.files import read_text, sync_path
+from relais.system.sqlite_files import FIRST_MARKER
 
 
 def stat_of(path: str) -> os.stat_result | None:
@@ -46,12 +47,12 @@ def rights_of(path: str) -> int:
     return found.st_mode & 0o777 if (found := stat_of(path)) else 0o600
 
 
-def marker_of(path: str) -> os.stat_result | None:
-    """Syncthing's marker above a file. Without it, its disk may not be mounted."""
+def marker_of(path: str) -> str:
+    """Identifies Syncthing's marker above a file. Without one, its disk may not be mounted."""
     while path := path.rpartition("/")[0]:
         if marker := stat_of(f"{path}/.stfolder"):
-            return marker
-    return None
+            return read_text(f"{path}/.stfolder/{FIRST_MARKER}") or str(marker.st_ino)
+    return ""
 
 
 def sync_files(*paths: str) -> None:

@@ -8,6 +8,8 @@ ENDINGS = ("db", "db3", "sqlite", "sqlite3")
 # In the state of a folder's owner. Each file in there has the path of a file, or of a folder to search. Who notices
 # all changes has a lock on its file `.lock`.
 NOTICED = "noticed"
+# In a marker of Syncthing that was made again for the same files. It has the inode of the first one.
+FIRST_MARKER = "first-inode"
 
 
 def is_database(path: str | os.PathLike[str]) -> bool:

@@ -18,6 +18,7 @@ from relais.uploads.boot import Boot
 from relais.uploads.checkpoint import MAX_UNFINISHED, Checkpoint, write_checkpoint
 from relais.uploads.disk import inspect, walk
 from relais.uploads.leftovers import Leftovers
+from relais.uploads.marker import Marker
 from relais.uploads.owners import Owners, Waiting
 from relais.uploads.settings import Folder, Settings
 from relais.uploads.sqlite import Notices
@@ -43,7 +44,7 @@ def flush_forever(settings: Settings, boot: Boot) -> None:
     inputs = Inputs(settings.configuration.parent)
     watchers = [Watcher(folder) for folder in settings.folders if not folder.has_snapshots]
     announcers = [Announcer(settings, watcher.folder) for watcher in watchers]
-    notices = Notices(settings.state)
+    notices, markers = Notices(settings.state), [Marker(settings, watcher.folder) for watcher in watchers]
     all_leftovers = [Leftovers(settings, watcher.folder) for watcher in watchers]
     for leftovers in all_leftovers:
         leftovers.start()
@@ -77,10 +78,11 @@ def flush_forever(settings: Settings, boot: Boot) -> None:
         if is_last:
             return
         was_busy = is_busy
-        for watcher, announcer, leftovers in zip(watchers, announcers, all_leftovers, strict=True):
+        for watcher, announcer, leftovers, marker in zip(watchers, announcers, all_leftovers, markers, strict=True):
             announcer.add(watcher.take_finished())
             leftovers.add(seen := watcher.take_seen())
             notices.add(watcher.folder.path, seen)
+            marker.keep()
             if watcher.is_blind:
                 notices.give_up()
         index_sizes = _sync_index(settings.state, index_sizes)
