@@ -149,7 +149,7 @@ describe.skipIf(impossible !== undefined).each(cases)('programs on Debian $debia
         node,
         'runuser',
         '-u',
-        defaultAccount(site),
+        ownCheck.user ?? defaultAccount(site),
         '--',
         'sh',
         '-c',

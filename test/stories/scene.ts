@@ -2,7 +2,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { expect, vi } from 'vitest';
+import { setTimeout as pass } from 'node:timers/promises';
+import { expect } from 'vitest';
 import type { Lab } from '../../src/extras/lab/lab.ts';
 import { bytesOf } from '../../src/formats/bytes-as-text.ts';
 import { adminOf } from '../real/admin.ts';
@@ -132,16 +133,15 @@ export class Scene implements WatchedSite {
   /** Waits until each probe has stored so many more values. */
   async untilStored(count: number): Promise<void> {
     const sinceMs = Date.now();
-    await vi.waitFor(
-      () => {
-        const refused = this.#writers.flatMap(({ probe, visitors }) => {
-          const stored = visitors.writes(probe).filter(({ acknowledged, sentMs }) => acknowledged && sentMs >= sinceMs);
-          return stored.length < count ? [`${probe.name} (${visitors.lastError(probe)})`] : [];
-        });
-        if (refused.length > 0) throw new Error(`Visitors can't store ${refused.join(', ')}.`);
-      },
-      { timeout: limitMs, interval: 200 },
-    );
+    for (;;) {
+      const refused = this.#writers.flatMap(({ probe, visitors }) => {
+        const stored = visitors.writes(probe).filter(({ acknowledged, sentMs }) => acknowledged && sentMs >= sinceMs);
+        return stored.length < count ? [`${probe.name} (${visitors.lastError(probe)})`] : [];
+      });
+      if (refused.length === 0) return;
+      if (Date.now() > sinceMs + limitMs) throw new Error(`Visitors can't store ${refused.join(', ')}.`);
+      await pass(200);
+    }
   }
 
   /** Planned work: visitors may wait, but each gets an answer, and finds what was stored before. */

@@ -63,6 +63,7 @@ export const ownPrograms: readonly Visitor[] = [
     ownCheck: {
       run: `cd /srv/relais/django/current && python3 -Bc 'import drawer, django.core.management as m; m.call_command("check")'`,
       says: /no issues/,
+      user: 'www-data',
     },
   },
   cloud,

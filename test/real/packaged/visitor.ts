@@ -16,8 +16,8 @@ export interface Visitor {
   readonly closed: readonly string[];
   /** Returns the complaints of the program's own check. */
   readonly complaints?: (ask: Browser) => Promise<readonly string[]>;
-  /** Its own check, if that is a command for the site's account, and what it prints when all is well. */
-  readonly ownCheck?: { readonly run: string; readonly says: RegExp };
+  /** Its own check, if that is a command for the site's account or for `user`, and what it prints when all is well. */
+  readonly ownCheck?: { readonly run: string; readonly says: RegExp; readonly user?: string };
 }
 
 /** A picture of noise, larger than the 2 MB that PHP alone accepts if `side` is 900. */
