@@ -35,9 +35,6 @@ ExecStart=${programsFolder}/answers
 Restart=always
 RestartSec=0.2
 RuntimeDirectory=relais-answers
-# Each answer waits for it.
-Nice=-10
-CPUWeight=1000
 OOMScoreAdjust=-1000
 
 [Install]
