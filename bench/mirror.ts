@@ -65,7 +65,7 @@ const tell = (way: string, what: string, figure: string): void =>
 const rateOf = async ({ admin }: Scene, url: string, clients: number): Promise<number> => {
   const text = await admin.on(
     'client',
-    'ab -q -k -l -t 3 -n 10000000 -c "$1" -H "Host: $2" "$3"',
+    'ab -q -k -l -t 1 -n 10000000 -c "$1" -H "Host: $2" "$3"',
     `${clients}`,
     siteName,
     url,
@@ -85,7 +85,7 @@ const measureRates = async (scene: Scene, way: string): Promise<void> => {
   ] as const;
   for (const [what, path, clients] of kinds) {
     const pairs: (readonly [number, number])[] = [];
-    for (let turn = 0; turn < 3; turn += 1)
+    for (let turn = 0; turn < 7; turn += 1)
       pairs.push([
         await rateOf(scene, `http://${own}/${path}?plain`, clients),
         await rateOf(scene, `http://${scene.addresses[0]}/${path}`, clients),
@@ -106,10 +106,12 @@ const gapOf = async (scene: Scene, work: () => Promise<unknown>): Promise<number
   return Math.max(...times.toSorted((a, b) => a - b).map((atMs, at, all) => atMs - (all[at - 1] ?? sinceMs))) / 1000;
 };
 
+/** The rows that file replication sets aside are counted here, and nobody enters them. */
 const untilGreen = (scene: Scene): Promise<void> =>
   lookUntil(async () => {
-    const { verdict, headline } = await scene.admin.status();
-    if (verdict !== 'green') throw new Error(headline);
+    const { findings, headline } = await scene.admin.status();
+    if (findings.some(({ severity, code }) => severity !== 'note' && code !== 'status/entries-kept'))
+      throw new Error(headline);
   }, limitMs);
 
 const seconds = (all: readonly number[]): string => `${median(all).toFixed(1)} / ${Math.max(...all).toFixed(1)} s`;
@@ -146,6 +148,15 @@ const measureCuts = async (scene: Scene, way: string): Promise<void> => {
   tell(way, `acknowledged uploads and rows that were missing after ${cuts} power cuts`, String(lost));
 };
 
+const measureLossOfSpare = async (scene: Scene, way: string): Promise<void> => {
+  await untilGreen(scene);
+  const { spare } = await scene.roles();
+  const gap = await gapOf(scene, () => scene.failNow([spare], () => scene.inLab('power', 'off', spare)));
+  await scene.powerOn(spare);
+  await untilGreen(scene);
+  tell(way, 'write downtime when the spare loses its power', `${gap.toFixed(1)} s`);
+};
+
 const measureManyFiles = async (scene: Scene): Promise<void> => {
   const [{ active }, beganMs] = [await scene.roles(), Date.now()];
   const make =
@@ -173,6 +184,7 @@ try {
     scene.visitors[0]?.resume();
     await measureMoves(scene, way);
     await measureCuts(scene, way);
+    await measureLossOfSpare(scene, way);
     await scene.visitors[0]?.pause();
     await lookUntil(async () => void (await scene.admin.relais('plan')), limitMs);
   }
