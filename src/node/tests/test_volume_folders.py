@@ -125,3 +125,17 @@ class Users(unittest.TestCase):
             wanted = [start(cwd=top / "data"), start(stdin=own)]
             start(stdin=other)
         self.assertEqual(sorted(users.find_users([f"{top}/data"])), sorted(wanted))
+
+
+class Units(unittest.TestCase):
+    def test_programs_and_daemons_are_started_again_and_jobs_are_not(self):
+        volume = SimpleNamespace(name="web", run=self.enterContext(tempfile.TemporaryDirectory()))
+        states = {"gitea.service": "disabled", "relais-offsite.service": "enabled", "relais-job-a.service": "static"}
+        self.enterContext(patch.object(users, "show", lambda unit, of: "running" if of == "SubState" else states[unit]))
+        self.enterContext(patch.object(users, "server_state", lambda name: f"{volume.run}/{name}"))
+        self.enterContext(patch.object(users, "log"))
+        systemctl = self.enterContext(patch.object(users, "succeeds"))
+        for unit in states:
+            users.stop(volume, unit)
+        users.start_stopped(volume, 1)
+        self.assertEqual(systemctl.call_args.args, ("systemctl", "start", "gitea.service", "relais-offsite.service"))

@@ -95,9 +95,9 @@ def show(unit: str, name: str) -> str:
 
 
 def stop(volume: Volume, unit: str) -> None:
-    """A job is not started again."""
-    stopped = pause_checks(volume)
-    if unit not in stopped["units"] and show(unit, "SubState") == "running" and not unit.startswith("relais-"):
+    """A job is not started again. Of relais's own units, only the daemons are enabled."""
+    stopped, is_job = pause_checks(volume), unit.startswith("relais-") and show(unit, "UnitFileState") != "enabled"
+    if unit not in stopped["units"] and show(unit, "SubState") == "running" and not is_job:
         stopped["units"].append(unit)
         write_file(f"{volume.run}/stopped", json.dumps(stopped), is_durable=False)
         log(f"{unit} has files of the volume {volume.name} open, and is restarted.")
