@@ -35,6 +35,8 @@ ExecStart=${programsFolder}/answers
 Restart=always
 RestartSec=0.2
 RuntimeDirectory=relais-answers
+# If each packet interrupted the web server, static pages would lose 40 %.
+CPUSchedulingPolicy=batch
 OOMScoreAdjust=-1000
 
 [Install]

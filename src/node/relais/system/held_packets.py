@@ -1,7 +1,6 @@
 """Takes the packets that answer_queue.py sends into a queue of the kernel, and decides on them."""
 
 import errno
-import os
 import socket
 import struct
 from collections.abc import Callable
@@ -35,9 +34,6 @@ class Queue:
 
     def run(self, commit: Callable[[], bool]) -> None:
         """One commit serves all packets that wait, or drops them. Raises OSError if another process has the queue."""
-        # Only for this thread: sched(7). If each packet interrupted the web server, static pages would lose 40 %.
-        os.sched_setscheduler(0, os.SCHED_BATCH, os.sched_param(0))
-        os.setpriority(os.PRIO_PROCESS, 0, 0)
         while True:
             last = self.receive(0)
             with suppress(BlockingIOError):
