@@ -30,16 +30,20 @@ from relais.compose.places import ADOPTIONS, DEFINITIONS, is_cluster_node
 from relais.compose.servers.databases import await_valkey, prepare_database
 from relais.compose.volumes import VOLUMES
 from relais.contracts.stack_definition import StackDefinition
+from relais.system import answer_queue
 from relais.system.files import read_json, write_file
 from relais.system.output import log
 from relais.system.paths import STACKS, held_port
 from relais.system.process import run, succeeds
+from relais.system.waiting import wait_until
 
 if TYPE_CHECKING:
     from relais.compose.versions.overlap import Overlap
 
 # Requests under way get so long before the containers stop, as with Apache and nginx.
 REQUESTS_S = 5
+# A commit after a large write.
+COMMIT_S = 15
 
 
 class Stack:
@@ -151,10 +155,11 @@ class Stack:
     def finish_requests(self) -> None:
         # A connection that has just been accepted has no request yet.
         time.sleep(0.5)
-        until = time.monotonic() + REQUESTS_S
         containers = self.containers.values()
-        while time.monotonic() < until and any(has_requests(each.pid, each.facts["ports"]) for each in containers):
-            time.sleep(0.1)
+        wait_until(lambda: not any(has_requests(each.pid, each.facts["ports"]) for each in containers), REQUESTS_S, 0.1)
+        # The kernel drops the held answers of a container that stops, and their visitors would wait for a timeout.
+        if self.is_mirrored():
+            wait_until(lambda: not answer_queue.has_packets(self.facts["volumeNumber"]), COMMIT_S)
 
     def stop(self) -> None:
         """Each stops as soon as those that need it have ended. podman cleans up after them meanwhile."""

@@ -5,6 +5,7 @@ The rules are those of iptables, because not every kernel has the statement `que
 
 from collections.abc import Iterable, Mapping, Sequence
 
+from relais.system.files import read_text
 from relais.system.process import run
 
 # For each tool, the longest TCP packet without data. To hold these, too, would slow uploads down.
@@ -46,6 +47,12 @@ def end(queue: int) -> None:
         if any(line.startswith(f":{chain} ") for line in lines):
             jumps = [f"-D{line[2:]}" for line in lines if line.endswith(f" -j {chain}")]
             load(tool, [*jumps, f"-F {chain}", f"-X {chain}"])
+
+
+def has_packets(queue: int) -> bool:
+    """The first and the third column are its number and its length: nfnetlink_queue.c"""
+    lines = (line.split() for line in read_text("/proc/net/netfilter/nfnetlink_queue").splitlines())
+    return any(words[0] == str(queue) and words[2] != "0" for words in lines)
 
 
 def load(tool: str, lines: Sequence[str]) -> None:

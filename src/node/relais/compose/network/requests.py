@@ -12,8 +12,10 @@ def has_requests(pid: int, ports: Collection[Port]) -> bool:
     if not ports or not pid:
         return False
     wanted = " or ".join(f"sport = :{each['target']}" for each in ports)
+    # A server may have closed a connection whose answer is not delivered yet.
+    states = ("state", "established", "state", "fin-wait-1", "state", "last-ack")
     try:
-        found = run("nsenter", f"--target={pid}", "--net", "ss", "-HtnOi", "state", "established", f"( {wanted} )")
+        found = run("nsenter", f"--target={pid}", "--net", "ss", "-HtnOi", *states, f"( {wanted} )")
     except Failed:
         return False
     return any(map(is_at_work, found.strip().splitlines()))
@@ -21,7 +23,7 @@ def has_requests(pid: int, ports: Collection[Port]) -> bool:
 
 def is_at_work(connection: str) -> bool:
     """Reads a line of ss(8), which leaves out zeros. An open connection is at rest once the server has spoken last."""
-    unread, unsent = map(int, connection.split()[:2])
+    unread, unsent = map(int, connection.split()[1:3])
     figures = {name: int(value) for name, value in re.findall(r"\b(\w+):(\d+)\b", connection)}
     if "bytes_sent" not in figures:
         return "bytes_received" in figures
