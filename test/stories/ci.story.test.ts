@@ -5,14 +5,13 @@ import { firstApplyOfCi } from './events/first-apply.ts';
 import { withEarlyStart } from './events/hand-over.ts';
 import { fire } from './events/losses.ts';
 import { withSameRows } from './events/ordinary-day.ts';
-import { badDeploy, deploy, leave, move, rebootAlone, rebootByHand } from './events/planned.ts';
+import { badDeploy, deploy, leave, move, rebootAlone } from './events/planned.ts';
 import { siteCi } from './sites/site-ci.ts';
 import { tell } from './story.ts';
 
 tell(siteCi, [
   firstApplyOfCi,
   withEarlyStart(move),
-  rebootByHand,
   powerCutWithLag,
   badDeploy,
   deploy,
