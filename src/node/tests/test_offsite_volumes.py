@@ -1,6 +1,7 @@
 """Backups of mirrored volumes. A folder stands for the snapshot, and a list for the store."""
 
 import os
+import pwd
 import shutil
 import tempfile
 import unittest
@@ -12,6 +13,7 @@ from relais.offsite import volumes
 from relais.offsite.clean import needless
 from relais.offsite.folders import look_at_files, present_folders
 from relais.offsite.programs import Refused
+from relais.offsite.restore import accounts
 from relais.offsite.site_restore.mirror import Mirror
 from relais.offsite.state import SETTINGS
 from relais.system.process import Failed
@@ -50,6 +52,14 @@ class Volumes(unittest.TestCase):
         self.assertEqual(volumes.send_volumes(120, first).volumes, first)
         self.state["written"] = 2
         self.assertEqual(volumes.send_volumes(140, first).volumes[self.path]["id"], "id2")
+
+    def test_a_restore_knows_the_owner_by_name_though_the_sender_has_its_number_for_another_account(self):
+        with patch.object(volumes, "read_owner", lambda _: {"user": ["daemon", "802"]}):
+            about = {"volumes": volumes.send_volumes(100, {}).volumes}
+        passwd = "daemon:x:801:801::/:/bin/sh\nbin:x:802:802::/:/bin/sh\n"
+        with patch.multiple(accounts, read_about=lambda: about, old_text=lambda path: passwd * ("passwd" in path)):
+            numbers = [accounts.new_numbers(accounts.owner_on_volume(path)).uids[802] for path in (self.path, "/srv")]
+        self.assertEqual([pwd.getpwuid(each).pw_name for each in numbers], ["daemon", "bin"])
 
     def test_a_recent_file_is_not_sent_with_its_own_time(self):
         volumes.send_volumes(100, {})

@@ -10,6 +10,7 @@ from pathlib import Path
 from types import SimpleNamespace
 from unittest.mock import patch
 
+from relais.clients import volume as volume_client
 from relais.volume import syncthing
 from relais.volume.bound import mounts, owners, spare, users
 
@@ -81,7 +82,8 @@ class Owners(unittest.TestCase):
         self.enterContext(patch.object(owners, "pwd", account))
         self.enterContext(patch.object(owners, "log"))
         # `trusted.` needs the root of the machine.
-        self.enterContext(patch.object(owners, "ATTRIBUTE", "user.relais.owner"))
+        for module in (owners, volume_client):
+            self.enterContext(patch.object(module, "OWNER", "user.relais.owner"))
         try:
             for path, uid in ((self.top, 801), (self.top / "own", 801), (self.top / "foreign", 33)):
                 os.chown(path, uid, 0)

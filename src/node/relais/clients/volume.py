@@ -1,10 +1,20 @@
-"""A snapshot of a mirrored volume, for backups and trials. volume/commands.py takes it."""
+"""A snapshot of a mirrored volume, for backups and trials, and the owners of its folders."""
 
+import json
+import os
 from collections.abc import Iterator
 from contextlib import contextmanager
 
 from relais.system.paths import PROGRAMS
 from relais.system.process import PIPE, Failed, start
+
+# Of a service's folder: {"user": [NAME, NUMBER…], "group": […]}. While its files get another number, it has both.
+OWNER = "trusted.relais.owner"
+
+
+def read_owner(folder: str) -> dict[str, list[str]]:
+    """The numbers are those of the node that has served last. Only root can write them."""
+    return dict(json.loads(os.getxattr(folder, OWNER))) if OWNER in os.listxattr(folder) else {}
 
 
 @contextmanager

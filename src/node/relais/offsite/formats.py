@@ -76,6 +76,8 @@ class SentVolume(TypedDict):
     mark: str
     # A later snapshot has failed.
     isStale: bool
+    # See `read_owner` in clients/volume.py. The node that sends may know the account by another number.
+    owner: NotRequired[dict[str, list[str]]]
 
 
 class Places(TypedDict, total=False):

@@ -10,7 +10,7 @@ from collections.abc import Collection
 from contextlib import suppress
 from typing import NamedTuple
 
-from relais.clients.volume import volume_snapshot
+from relais.clients.volume import read_owner, volume_snapshot
 from relais.contracts.offsite import SentFolder
 from relais.contracts.volume import State
 from relais.offsite.disk import read_record
@@ -82,12 +82,16 @@ def send_volume(folders: list[SentFolder], at: int, mark: str) -> dict[str, Sent
         if not (reals := {path: real for path, real in reals.items() if os.path.isdir(real)}):
             return {}
         sizes = {path: prepare_files(real, left_out[path]) for path, real in reals.items()}
+        owners = {path: read_owner(real) for path, real in reals.items()}
         words = ["--ignore-inode", *(f"--exclude={each}" for own in left_out.values() for each in own)]
         made = back_up_changes("all", {"kind": f"volume-{name}", "at": at}, *words, "--", *reals.values())
-    return {
+    sent: dict[str, SentVolume] = {
         path: {"id": made, "at": at, "real": reals[path], "count": count, "bytes": size, "mark": mark, "isStale": False}
         for path, (count, size) in sizes.items()
     }
+    for path in filter(owners.get, owners):
+        sent[path]["owner"] = owners[path]
+    return sent
 
 
 def prepare_files(top: str, left_out: list[str]) -> tuple[int, int]:

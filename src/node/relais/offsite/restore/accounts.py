@@ -6,7 +6,7 @@ import pwd
 import re
 import stat
 import struct
-from collections.abc import Callable, Collection, Iterable
+from collections.abc import Callable, Collection, Iterable, Mapping
 from contextlib import suppress
 from typing import NamedTuple, TypeVar
 
@@ -46,6 +46,8 @@ def make_accounts(names: Collection[str]) -> None:
     """Those that own files, and those that run programs. Nobody can log in to them yet."""
     users, groups = old_entries("passwd"), old_entries("group")
     owners = read_about()["owners"]
+    on_volumes = map(owner_on_volume, read_about().get("volumes", {}))
+    names = {*names, *(each["user"][0] for each in on_volumes if "user" in each)}
     wanted = [each for uid, each in users.items() if each[0] in names or any(uid == owner for owner, _ in owners)]
     wanted = [each for each in wanted if not is_known(pwd.getpwnam, each[0])]
     for group in sorted({*(gid for _, gid in owners), *(int(each[3]) for each in wanted)} & set(groups)):
@@ -65,16 +67,25 @@ def users_of_units(paths: Iterable[str]) -> list[str]:
     return re.findall(r"^User=(\S+)", "\n".join(read_existing(each) for each in units if os.path.isfile(each)), re.M)
 
 
-def new_numbers() -> Numbers:
+def owner_on_volume(path: str) -> dict[str, list[str]]:
+    volumes = read_about().get("volumes", {})
+    return volumes[path].get("owner", {}) if path in volumes else {}
+
+
+def new_numbers(owner: Mapping[str, list[str]]) -> Numbers:
+    """`owner` is that of a folder from a volume, which has the numbers of the node that served."""
     users, groups = ({number: each[0] for number, each in old_entries(name).items()} for name in ("passwd", "group"))
+    for kind, (name, *numbers) in owner.items():
+        (users if kind == "user" else groups).update(dict.fromkeys(map(int, numbers), name))
     return Numbers(
         {uid: pwd.getpwnam(name).pw_uid for uid, name in users.items() if is_known(pwd.getpwnam, name)},
         {gid: grp.getgrnam(name).gr_gid for gid, name in groups.items() if is_known(grp.getgrnam, name)},
     )
 
 
-def give_to_owners(top: str, is_wanted: Callable[[str], bool] = bool) -> None:
-    uids, gids = new_numbers()
+def give_to_owners(top: str, is_wanted: Callable[[str], bool] = bool, folder: str = "") -> None:
+    """`folder` is the place that these files had."""
+    uids, gids = new_numbers(owner_on_volume(folder) if folder else {})
     for path in filter(is_wanted, paths_in(top)):
         found = os.lstat(path)
         owner = (uids.get(found.st_uid, found.st_uid), gids.get(found.st_gid, found.st_gid))

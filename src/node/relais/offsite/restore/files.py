@@ -128,7 +128,7 @@ def prepare_folder(path: str, real: str, stage: str, without_databases: list[str
             put_sqlite(read_progress()["files"]["id"], entry, stage + place, place)
     if any(each["path"] == path and "volume" in each for each in read_about()["settings"]["folders"]):
         skip_numbers_in(stage + real)
-    give_to_owners(stage + real, lambda each: not is_volume(path + each[len(stage + real) :]))
+    give_to_owners(stage + real, lambda each: not is_volume(path + each[len(stage + real) :]), path)
 
 
 def fetch_folder(snapshot: str, real: str, stage: str) -> None:

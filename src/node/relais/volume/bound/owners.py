@@ -7,21 +7,15 @@ import pwd
 from contextlib import suppress
 from typing import NamedTuple
 
+from relais.clients.volume import OWNER, read_owner
 from relais.system.output import log
 from relais.system.process import run
-
-# {"user": [NAME, NUMBER…], "group": […]}. While the files get another number, it has both. Only root can write it.
-ATTRIBUTE = "trusted.relais.owner"
 
 
 class Renumbering(NamedTuple):
     kind: str
     old: int
     new: int
-
-
-def read_noted(folder: str) -> dict[str, list[str]]:
-    return dict(json.loads(os.getxattr(folder, ATTRIBUTE))) if ATTRIBUTE in os.listxattr(folder) else {}
 
 
 def note_owner(folder: str) -> None:
@@ -31,13 +25,13 @@ def note_owner(folder: str) -> None:
         noted["user"] = [pwd.getpwuid(found.st_uid).pw_name, str(found.st_uid)]
     with suppress(KeyError):
         noted["group"] = [grp.getgrgid(found.st_gid).gr_name, str(found.st_gid)]
-    if noted != read_noted(folder):
-        os.setxattr(folder, ATTRIBUTE, json.dumps(noted).encode())
+    if noted != read_owner(folder):
+        os.setxattr(folder, OWNER, json.dumps(noted).encode())
 
 
 def find_renumberings(folder: str) -> list[Renumbering]:
     found: list[Renumbering] = []
-    for kind, (name, *numbers) in read_noted(folder).items():
+    for kind, (name, *numbers) in read_owner(folder).items():
         with suppress(KeyError):
             new = pwd.getpwnam(name).pw_uid if kind == "user" else grp.getgrnam(name).gr_gid
             found += (Renumbering(kind, old, new) for old in map(int, numbers) if old != new)
@@ -46,11 +40,11 @@ def find_renumberings(folder: str) -> list[Renumbering]:
 
 def renumber(folder: str) -> None:
     """Before a program uses it. If this is cut off, either node finishes it."""
-    noted = read_noted(folder)
+    noted = read_owner(folder)
     for kind, old, new in find_renumberings(folder):
         log(f"The {kind} {noted[kind][0]} has the number {new} here, and {old} on the other node.")
         noted[kind].append(str(new))
-        os.setxattr(folder, ATTRIBUTE, json.dumps(noted).encode())
+        os.setxattr(folder, OWNER, json.dumps(noted).encode())
         mark = "+" if kind == "user" else ":+"
         run("chown", "-hRP", f"--from={mark}{old}", f"{mark}{new}", "--", folder)
     note_owner(folder)
