@@ -20,7 +20,7 @@ from unittest.mock import Mock
 time.tzset()
 from relais.offsite.disk import read_existing as read_text, write_record
 from relais.offsite.programs import Refused
-from relais.offsite.restore import database, files, find, obstacles, progress
+from relais.offsite.restore import accounts, database, files, find, obstacles, progress
 from relais.offsite.restore.accounts import old_entries
 from relais.offsite.restore.moves import BEFORE, make_room, move_into
 from relais.offsite.restore.old_files import overwrite as write_text, with_addresses
@@ -181,7 +181,7 @@ def from_store(*words, reads):
     path = words[-1].removeprefix("--include=")
     succeeds("sh", "-c", 'cd "$1" && cp -a --parents ".$2" "$3"', "sh", f"{ROOT}/store", path, words[-2])
 files.restic, files.report, progress.save_to_disk = from_store, lines.append, lambda *_: None
-files.read_about = lambda: {"settings": {"folders": folders}, "sqlite": databases}
+files.read_about = accounts.read_about = lambda: {"settings": {"folders": folders}, "sqlite": databases}
 files.restic_words = lambda *words, reads: ["cat", words[-1]]
 def fetch():
     files.restore_files({"isFirst": True})
