@@ -184,11 +184,19 @@ describe.skipIf(impossible !== undefined)('the folders that 100ab147 has left on
   shop.hasAllElse('The job report of web failed on two: exit status 3.');
 
   it('give back a file that was deleted then, and are copied again', async () => {
-    await relais('files', 'restore', '/var/www/uploads', '--since', '2027-01-08 09:00', '--yes');
-    await shop.expectOnBoth('cat /var/www/uploads/b.jpg', ['deleted picture']);
-    const active = (await on('one', 'ip -o address show to "$1"', shop.free(100))) ? 'one' : 'two';
+    const restore = ['files', 'restore', '/var/www/uploads', '--since', '2027-01-08 09:00', '--yes'];
+    // Only `two` has kept it, and a volume's files return on the active node.
+    if (await on('one', 'ip -o address show to "$1"', shop.free(100))) {
+      expect((await runRelais(folder, restore)).stderr).toContain('relais move web two');
+      await relais('move', 'web', 'two', '--yes');
+    }
+    await relais(...restore);
     const ask = 'runuser -u www-data -- sqlite3 /var/www/uploads/guests.db "$1"';
-    await on(active, ask, "INSERT INTO guests VALUES ('Bob')");
+    await on('two', ask, "INSERT INTO guests VALUES ('Bob')");
+    await shop.expectOnBoth('stat -c %U /var/www/uploads/b.jpg; cat /var/www/uploads/b.jpg', [
+      'www-data',
+      'deleted picture',
+    ]);
     await shop.expectOnBoth(ask, ['Ada', 'Bob'], 'SELECT name FROM guests');
   });
 

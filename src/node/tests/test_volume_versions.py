@@ -10,7 +10,9 @@ from unittest.mock import patch
 
 from relais.system.patterns import matcher, patterns_in
 from relais.system.process import Failed
+from relais.volume import syncthing
 from relais.volume.versions import history, keep
+from relais.volume.versions.inherit import inherit_versions
 from relais.volume.versions.restore import Restorer
 
 SQLITE = b"SQLite format 3\0".ljust(4096, b"\0")
@@ -56,6 +58,40 @@ class Versions(unittest.TestCase):
     def delete(self, *names):
         for name in names:
             (self.top / name).unlink()
+
+    def keep_as_syncthing(self, folder, names):
+        self.enterContext(patch.multiple(syncthing, STATES=f"{self.home}/states", CONFIGURATIONS=f"{self.home}/etc"))
+        versions = self.home / f"states/www-data.before-volume-20270101-000000/versions{folder}"
+        for name in names:
+            (versions / name).parent.mkdir(parents=True, exist_ok=True)
+            (versions / name).write_text(name)
+        return versions
+
+    def test_files_that_were_deleted_under_file_replication_still_return(self):
+        self.write("var/www/a.jpg")
+        names = ("b~20270108-094111.jpg", "b~20270108-094112.jpg", "gone/.c~d~20270108-094111.txt", "~20270108-094111")
+        versions = self.keep_as_syncthing("/var/www", names)
+        (self.home / "secrets").mkdir()
+        (self.home / "secrets/key~20270108-094111").write_text("of root")
+        (versions / "link").symlink_to(self.home / "secrets")
+        for _ in range(2):
+            inherit_versions(self.history, str(self.top), "/var/www", "var/www/")
+        self.assertEqual(self.find(), {"var/www/b.jpg": "deleted", "var/www/gone/.c~d.txt": "deleted"})
+        self.restore()
+        self.assertEqual((self.top / "var/www/b.jpg").read_text(), names[1])
+        self.assertEqual((self.top / "var/www/gone").stat().st_mode, (self.top / "var/www").stat().st_mode)
+        self.assertEqual([name for name in names if (versions / name).exists()], [names[3]])
+
+    def test_syncthing_keeps_its_versions_while_it_copies_the_folder(self):
+        self.write("data/a")
+        self.keep_as_syncthing("/srv/volumes/chat", ["data/b~20270108-094111"])
+        (self.home / "etc").mkdir()
+        (self.home / "etc/compose-chat.xml").write_text('<folder id="/srv/volumes/chat"')
+        inherit_versions(self.history, str(self.top), "/srv/volumes/chat", "")
+        self.assertEqual(self.find(), {})
+        (self.home / "etc/compose-chat.xml").unlink()
+        inherit_versions(self.history, str(self.top), "/srv/volumes/chat", "")
+        self.assertEqual(self.find(), {"data/b": "deleted"})
 
     def test_a_deleted_folder_returns_with_owners_modes_times_and_links(self):
         name = os.fsdecode(b"files/2027/caf\xe9 \n" + 240 * b"x")

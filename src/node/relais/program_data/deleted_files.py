@@ -12,7 +12,6 @@ restore FOLDER VERSIONS         restores the files on stdin, lines `deleted|repl
                                 If there is a new file in place of a deleted one, it stays
 
 USER in VERSIONS stands for the name of the owner. In a path, %XX stands for characters other than plain ASCII.
-The name of a version is NAME~YYYYMMDD-HHMMSS.EXT, in the node's local time: lib/versioner/util.go of Syncthing.
 """
 
 import errno
@@ -27,11 +26,11 @@ from contextlib import suppress
 from dataclasses import dataclass
 from urllib.parse import quote, unquote_to_bytes
 
+from relais.clients.syncthing_versions import parse_version
 from relais.system.output import report
 from relais.system.process import Failed, run, start
 
 PLAIN = bytes(range(0x21, 0x7F)).replace(b"%", b"")
-VERSION = re.compile(r"(.*)~(\d{4})(\d\d)(\d\d)-(\d\d)(\d\d)(\d\d)((?:\.[^.]*)?)", re.ASCII | re.DOTALL)
 
 
 @dataclass(frozen=True)
@@ -132,11 +131,9 @@ def find_versions(versions: str) -> Iterator[tuple[str, list[Version]]]:
             found = inspect(f"{versions}/{at}{name}")
             if found is not None and stat.S_ISDIR(found.st_mode):
                 folders.append(f"{at}{name}/")
-            elif found is not None and (parts := VERSION.fullmatch(name)):
-                year, month, day, hour, minute, second = map(int, parts.groups()[1:7])
-                kept_at = int(time.mktime((year, month, day, hour, minute, second, 0, 0, -1)))
-                version = Version(kept_at, found.st_size, found.st_mtime_ns // 10**9)
-                files.setdefault(at + parts[1] + parts[8], []).append(version)
+            elif found is not None and (parsed := parse_version(name)):
+                version = Version(parsed[1], found.st_size, found.st_mtime_ns // 10**9)
+                files.setdefault(at + parsed[0], []).append(version)
         yield from ((path, files[path]) for path in sorted(files, key=os.fsencode))
 
 

@@ -24,6 +24,7 @@ from relais.volume.bound import spare
 from relais.volume.disks import RESERVE
 from relais.volume.places import Volume
 from relais.volume.versions.history import History
+from relais.volume.versions.inherit import inherit_versions
 from relais.volume.versions.keep import Keeper
 from relais.volume.versions.restore import Restorer
 
@@ -64,6 +65,12 @@ class Versions:
         with volume_snapshot(self.volume.name, top):
             yield Keeper(self.history, top, self.is_excepted, RESERVE + int(state["size"] if state else 0) // 3)
 
+    def compare(self, keeper: Keeper) -> None:
+        keeper.run()
+        folders = {each["path"]: f"{each['path'][1:]}/" for each in self.volume.bound} or {self.volume.folder: ""}
+        for folder, inside in folders.items():
+            inherit_versions(self.history, keeper.top, folder, inside)
+
     # ---- For the timer ----
     def keep(self) -> None:
         """The unit starts only if the volume's state is newer than `seen`."""
@@ -76,7 +83,7 @@ class Versions:
             with self.volume.lock("versions"), self.reporting(), self.snapshot() as keeper:
                 spare.refresh(self.volume.name, keeper.top)
                 try:
-                    keeper.run()
+                    self.compare(keeper)
                 finally:
                     self.remove_git_locks(keeper.git_locks)
             if keeper.is_complete:
@@ -133,7 +140,7 @@ class Versions:
             try:
                 with self.snapshot() as keeper:
                     try:
-                        keeper.run()
+                        self.compare(keeper)
                     finally:
                         if not is_mounted:
                             print_lines(keeper.top)
