@@ -185,14 +185,14 @@ describe.skipIf(impossible !== undefined)('the folders that 100ab147 has left on
 
   it('give back a file that was deleted then, and are copied again', async () => {
     const restore = ['files', 'restore', '/var/www/uploads', '--since', '2027-01-08 09:00', '--yes'];
-    // Only `two` has kept it, and a volume's files return on the active node.
-    if (await on('one', 'ip -o address show to "$1"', shop.free(100))) {
-      expect((await runRelais(folder, restore)).stderr).toContain('relais move web two');
-      await relais('move', 'web', 'two', '--yes');
+    // Only `one` has kept it, and a volume's files return on the active node.
+    if (await on('two', 'ip -o address show to "$1"', shop.free(100))) {
+      expect((await runRelais(folder, restore)).stderr).toContain('relais move web one');
+      await relais('move', 'web', 'one', '--yes');
     }
     await relais(...restore);
     const ask = 'runuser -u www-data -- sqlite3 /var/www/uploads/guests.db "$1"';
-    await on('two', ask, "INSERT INTO guests VALUES ('Bob')");
+    await on('one', ask, "INSERT INTO guests VALUES ('Bob')");
     await shop.expectOnBoth('stat -c %U /var/www/uploads/b.jpg; cat /var/www/uploads/b.jpg', [
       'www-data',
       'deleted picture',
