@@ -70,15 +70,17 @@ def read_label(path: str) -> str | None:
 
 def begin(volume: Volume, room: int = 0) -> None:
     """Mounts a new file system at `volume.draft`. It has room for the folder's files, or for so many bytes."""
-    if read_label(volume.device) not in (None, UNFINISHED):
+    if (label := read_label(volume.device)) not in (None, UNFINISHED):
         remedy = f"To begin without them, type on each node: mv {volume.home} {volume.home}.old; then reboot it"
         raise Failed(f"{disks.image_of(volume, 'data')} has files that the record does not know. {remedy}")
     size = rule.first_size(max(room, measure(volume.folder) if has_files(volume.folder) else 0), 0)
     change_record(volume, size=size)
     if not wait_until(lambda: read_drbd(volume).size >= size, 120):
         raise Failed(f"The volume {volume.name} needs {size // disks.GIB} GiB on each node. See: relais status")
+    # A new image reads as zeros. To write them again would send 3 % of it, and the journal, to the other node.
+    extended = f"nodiscard,root_owner=0:0,assume_storage_prezeroed={int(label is None)}"
     # A small journal is replayed quickly. Small files need many inodes.
-    layout = ["-b", "4096", "-i", str(rule.INODE_BYTES), "-m", "0", "-J", "size=32", "-E", "nodiscard,root_owner=0:0"]
+    layout = ["-b", "4096", "-i", str(rule.INODE_BYTES), "-m", "0", "-J", "size=32", "-E", extended]
     run("mkfs.ext4", "-q", "-F", "-L", UNFINISHED, *layout, volume.device)
     os.makedirs(volume.draft, mode=0o700, exist_ok=True)
     run("mount", "-t", "ext4", "-o", "noatime,nodev", volume.device, volume.draft)
