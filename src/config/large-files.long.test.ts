@@ -22,13 +22,15 @@ describe('a large file', () => {
   it('has its places found without a look at the rest of the line, however long it is', () => {
     const count = 20_000;
     const keys = Array.from({ length: count }, (_, at) => `k${at}: 1`).join(', ');
-    const text = `a: { ${keys} } # ${'x'.repeat(12_000_000)}`;
-    // A search for the end of the line from each place took 5 s.
-    const ms = processorMs(() => {
-      const { keyPlace } = readYaml(text, 'x');
+    const msWith = (comment: string): number => {
+      const { keyPlace } = readYaml(`a: { ${keys} } # ${comment}`, 'x');
       expect(keyPlace(['a', 'k7'])).toEqual({ file: 'x', line: 1, column: 55, length: 2 });
-      for (let at = 0; at < count; at += 1) keyPlace(['a', `k${at}`]);
-    });
-    expect(ms).toBeLessThan(2_000);
+      return processorMs(() => {
+        for (let at = 0; at < count; at += 1) keyPlace(['a', `k${at}`]);
+      });
+    };
+    // A search for the end of the line from each place took 5 s. The half second is for a collection of garbage.
+    const shortMs = msWith('x');
+    expect(msWith('x'.repeat(12_000_000))).toBeLessThan(2 * shortMs + 500);
   });
 });
