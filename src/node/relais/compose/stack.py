@@ -18,7 +18,7 @@ from relais.clients import podman
 from relais.compose.container import Container
 from relais.compose.move.before_move import Request
 from relais.compose.network import ports as further
-from relais.compose.network.commit import queue_packets
+from relais.compose.network.commit import await_delivery, queue_packets
 from relais.compose.network.forwarding import allow_forwarding, allow_ports
 from relais.compose.network.hold import put_hold
 from relais.compose.network.proxies import Proxies, await_removal
@@ -30,7 +30,6 @@ from relais.compose.places import ADOPTIONS, DEFINITIONS, is_cluster_node
 from relais.compose.servers.databases import await_valkey, prepare_database
 from relais.compose.volumes import VOLUMES
 from relais.contracts.stack_definition import StackDefinition
-from relais.system import answer_queue
 from relais.system.files import read_json, write_file
 from relais.system.output import log
 from relais.system.paths import STACKS, held_port
@@ -42,8 +41,6 @@ if TYPE_CHECKING:
 
 # Requests under way get so long before the containers stop, as with Apache and nginx.
 REQUESTS_S = 5
-# A commit after a large write.
-COMMIT_S = 15
 
 
 class Stack:
@@ -157,9 +154,8 @@ class Stack:
         time.sleep(0.5)
         containers = self.containers.values()
         wait_until(lambda: not any(has_requests(each.pid, each.facts["ports"]) for each in containers), REQUESTS_S, 0.1)
-        # The kernel drops the held answers of a container that stops, and their visitors would wait for a timeout.
         if self.is_mirrored():
-            wait_until(lambda: not answer_queue.has_packets(self.facts["volumeNumber"]), COMMIT_S)
+            await_delivery(self)
 
     def stop(self) -> None:
         """Each stops as soon as those that need it have ended. podman cleans up after them meanwhile."""

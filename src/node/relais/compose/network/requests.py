@@ -9,16 +9,25 @@ from relais.system.process import Failed, run
 
 def has_requests(pid: int, ports: Collection[Port]) -> bool:
     """Whether a visitor waits for an answer at one of these ports. `pid` is 0 while the container does not run."""
+    return any(map(is_at_work, list_connections(pid, ports)))
+
+
+def has_answers_on_their_way(pid: int, ports: Collection[Port]) -> bool:
+    """Whether TCP may have to repeat an answer, which it can only while the container runs."""
+    return any(" unacked:" in each for each in list_connections(pid, ports))
+
+
+def list_connections(pid: int, ports: Collection[Port]) -> list[str]:
     if not ports or not pid:
-        return False
+        return []
     wanted = " or ".join(f"sport = :{each['target']}" for each in ports)
     # A server may have closed a connection whose answer is not delivered yet.
     states = ("state", "established", "state", "fin-wait-1", "state", "last-ack")
     try:
         found = run("nsenter", f"--target={pid}", "--net", "ss", "-HtnOi", *states, f"( {wanted} )")
     except Failed:
-        return False
-    return any(map(is_at_work, found.strip().splitlines()))
+        return []
+    return found.strip().splitlines()
 
 
 def is_at_work(connection: str) -> bool:
