@@ -29,6 +29,8 @@ export interface CopyingNode {
   readonly crash: (flushedUntilMs?: number) => Promise<void>;
   /** Whether it has the service's address from its next boot on. */
   readonly setVisitors: (where: 'here' | 'elsewhere') => void;
+  /** Notes that its folder was only the copy of a volume until now. */
+  readonly endVolume: () => void;
   /** Copies the index, and returns the function that puts this copy back. */
   readonly saveIndex: () => () => void;
   /** Lets Syncthing announce all changes now. */
@@ -44,9 +46,11 @@ export interface CopyingNode {
 
 const startProgram = `import sys, time
 from pathlib import Path
+from relais.system import paths
 from relais.uploads.boot import Boot
 from relais.uploads.settings import read_settings
 from relais.uploads.start import start_syncthing
+paths.RUN_PREFIX = f"{Path(sys.argv[2]).parent}/run-"
 start_syncthing(read_settings(Path(sys.argv[1]), Path(sys.argv[2])), Boot(sys.argv[3], float(sys.argv[4])))`;
 
 /** Both nodes have this machine's name and addresses, so each is told its own. */
@@ -139,6 +143,7 @@ const nodeAt = (root: string): CopyingNode => {
     startFlush: () => {
       flush = run('flush');
     },
+    endVolume: () => writeFileSync(path.join(root, `run-former-copy${uploads.replaceAll('/', ':')}`), ''),
     setLink: (wanted) => post(`system/${wanted}`),
     uploads,
     state,

@@ -174,6 +174,24 @@ describe.concurrent('after a boot', { timeout: 240_000 }, () => {
     expect(one.aside()).toEqual({ changed: 'old', 'folder/deleted': 'old' });
   });
 
+  it('after the end of a volume, what visitors have deleted since does not come back from the spare', async (test) => {
+    const [one, two, end] = await syncthingPair();
+    test.onTestFinished(end);
+    one.setVisitors('here');
+    write(two, before);
+    execFileSync('cp', ['-a', `${two.uploads}/.`, one.uploads]);
+    await moment();
+    two.endVolume();
+    await moment();
+    write(one, { changed: 'newer', added: 'newer' });
+    remove(one, 'folder');
+    write(two, { 'written later': 'whole' });
+    await Promise.all([one.boot(), two.boot()]);
+    await allHave([one, two], { ...after, 'written later': 'whole' });
+    expect([two.aside(), two.versions()]).toEqual([{}, ['old', 'old']]);
+    for (const { uploads } of [one, two]) expect(readdirSync(uploads)).not.toContain('folder');
+  });
+
   it('without its disk, the folder is not copied until it was examined', async (test) => {
     const { one, two } = await withOldFolder(test);
     renameSync(one.uploads, `${one.uploads}.disk`);

@@ -2,12 +2,16 @@
 
 import json
 import socket
+import struct
+from contextlib import suppress
 from typing import Any
 
 from relais.system.process import run
 
 # linux/netfilter/nfnetlink.h
 NETLINK_NETFILTER, NFNLGRP_NFTABLES = 12, 7
+# linux/netfilter/nf_tables.h. fail2ban changes the elements of sets all day.
+NFT_MSG_DELRULE = 8
 
 
 def load(commands: str, limit_s: float | None = None) -> None:
@@ -44,3 +48,19 @@ def open_events() -> socket.socket:
     events = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW | socket.SOCK_NONBLOCK, NETLINK_NETFILTER)
     events.bind((0, 1 << (NFNLGRP_NFTABLES - 1)))
     return events
+
+
+def has_changes(events: socket.socket) -> bool:
+    """Reads all that waits. Returns whether a table, a chain or a rule has changed: netlink(7)."""
+    found = False
+    try:
+        with suppress(BlockingIOError):
+            while messages := events.recv(65536):
+                while len(messages) >= 16:
+                    length, kind = struct.unpack_from("=IH", messages)
+                    found |= kind & 0xFF <= NFT_MSG_DELRULE
+                    messages = messages[max(16, (length + 3) & ~3) :]
+    except OSError:
+        # There were too many.
+        return True
+    return found

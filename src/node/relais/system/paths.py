@@ -92,5 +92,10 @@ TRIAL_LOCK = "/run/relais-trial.lock"
 BACKUP_FAILURE = "/run/relais-backup-failure"
 
 
+def former_copy(folder: str | os.PathLike[str]) -> str:
+    """Has the time at which a volume has ended, on the node where this folder was only a copy of it."""
+    return f"{RUN_PREFIX}former-copy{os.fspath(folder).replace('/', ':')}"
+
+
 def syncthing_socket(user: str) -> str:
     return f"{FILES}/{user}/api.sock"

@@ -160,8 +160,12 @@ class CatchUp:
         if found is None:
             return True
         other = self._syncthing.announced(folder.id, name)
+        # A node that has taken over meanwhile keeps what its visitors see.
+        was_spare = record.restored_at is not None and record.restored_at == folder.copied_from_volume_at()
+        was_spare = was_spare and not folder.has_visitors()
         if stat.S_ISDIR(found.st_mode):
-            if other is not None and other.kind == "deleted" and found.st_ctime < time.time() - 60:
+            is_deleted = other is not None and other.kind == "deleted" and found.st_ctime < time.time() - 60
+            if is_deleted or (was_spare and other is None):
                 with suppress(OSError):
                     path.rmdir()
             return True
@@ -169,12 +173,14 @@ class CatchUp:
         if not (is_link or stat.S_ISREG(found.st_mode)) or (not folder.has_snapshots and is_sqlite_file(path)):
             return True
         announced_at = 0 if other is None else other.changed_by.get(self._own_id[:7], 0)
+        is_restored = record.restored_at is not None and found.st_ctime < record.restored_at
         own = HeldFile(
             is_link=is_link,
             size=found.st_size,
             modified_at=found.st_mtime,
             is_suspect=record.suspects.get(name) == found.st_ctime_ns,
-            is_restored=record.restored_at is not None and found.st_ctime < record.restored_at,
+            is_restored=is_restored,
+            is_from_volume=is_restored and was_spare,
             may_be_unsent=record.had_visitors and announced_at < int(found.st_mtime),
             should_stay=record.holds_all or folder.has_snapshots or folder.has_visitors(),
         )

@@ -32,6 +32,8 @@ class HeldFile:
     is_suspect: bool
     # It came with a folder from a backup.
     is_restored: bool
+    # It was copied from a volume that another node had, and which that node has as a plain folder now.
+    is_from_volume: bool
     # Visitors may have written it here, and no other node has heard of that.
     may_be_unsent: bool
     # Fetching it again would cost too much, or visitors would miss it meanwhile.
@@ -40,9 +42,12 @@ class HeldFile:
 
 def decide(own: HeldFile, other: Announced | None) -> Verdict:
     """`other` is what the other nodes have under the same name."""
+    is_equal = other and other.kind == "file" and not own.is_link and is_same(own.size, own.modified_at, other)
+    if own.is_from_volume and not is_equal:
+        return Verdict.OUTDATED
     if other is None:
         return Verdict.ASIDE if own.is_suspect else Verdict.STAYS
-    if other.kind == "file" and not own.is_link and is_same(own.size, own.modified_at, other):
+    if is_equal:
         # Announced from here, it would count as a new change, and undo a deletion that is under way.
         return Verdict.STAYS if own.should_stay and not own.is_suspect else Verdict.ASIDE
     if _is_later(own, other):

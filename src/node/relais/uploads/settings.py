@@ -39,6 +39,13 @@ class Folder:
         mark = paths.files_elsewhere(self.path)
         return self.address is not None and is_local(self.address) and not os.path.exists(mark)
 
+    def copied_from_volume_at(self) -> float | None:
+        """In seconds since 1970. Its files from before then are not this node's own."""
+        try:
+            return os.stat(paths.former_copy(self.path)).st_mtime
+        except FileNotFoundError:
+            return None
+
     def is_copied(self, name: str) -> bool:
         """Returns False for Syncthing's own files and for `except:`. The name is relative to the folder."""
         if name.partition("/")[0] in _OF_SYNCTHING or name.rpartition("/")[2].startswith(".syncthing."):

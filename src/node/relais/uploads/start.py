@@ -17,6 +17,9 @@ from relais.uploads.owner_list import FETCHED
 from relais.uploads.record import FolderRecord, read_records, write_held, write_records
 from relais.uploads.settings import Folder, Settings
 
+# From the end of a volume to the start of Syncthing. Later, the other node's folder may no longer be the volume's.
+SAME_APPLY_S = 6 * 3600
+
 
 def start_syncthing(settings: Settings, boot: Boot) -> None:
     """Does not return: this process becomes Syncthing."""
@@ -72,8 +75,12 @@ def _begin_new_folders(settings: Settings, boot: Boot, records: dict[str, Folder
         if has_index and was_copied:
             continue
         record = records.get(folder.id, FolderRecord(boot.name))
+        copied_at = folder.copied_from_volume_at()
+        if is_restored:
+            record.restored_at = time.time()
+        elif not was_copied and copied_at is not None and copied_at > time.time() - SAME_APPLY_S:
+            record.restored_at, was_copied = copied_at, True
         record.held, record.holds_all, record.is_learning, record.is_behind = [], was_copied, was_copied, True
-        record.restored_at = time.time() if is_restored else record.restored_at
         records[folder.id] = record
         write_records(settings.state, records)
         # Syncthing reports a folder that can't be written.

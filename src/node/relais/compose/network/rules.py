@@ -5,8 +5,6 @@ Without them, its published port accepts connections and never answers: podman-n
 
 import re
 import select
-import socket
-import struct
 import time
 from contextlib import suppress
 
@@ -18,8 +16,6 @@ from relais.system.files import read_text
 from relais.system.output import log
 from relais.system.process import run
 
-# linux/netfilter/nf_tables.h. fail2ban changes the elements of sets all day.
-NFT_MSG_DELRULE = 8
 # The old backend of iptables reports no changes.
 LEGACY_S, LONGEST_S = 3, 60
 MOST_RELOADS_IN_A_ROW = 3
@@ -36,7 +32,7 @@ class RuleKeeper:
             while not self.stack.ending.is_set():
                 select.select([events], [], [], 1)
                 connected = self.connected()
-                is_changed, before = has_changes(events) or connected != before, connected
+                is_changed, before = nftables.has_changes(events) or connected != before, connected
                 if not is_changed and time.monotonic() < next_at:
                     continue
                 try:
@@ -90,22 +86,6 @@ def has_legacy_tables() -> bool:
     with suppress(OSError):
         return bool(read_text("/proc/net/ip_tables_names"))
     return False
-
-
-def has_changes(events: socket.socket) -> bool:
-    """Reads all that waits. Returns whether a table, a chain or a rule has changed: netlink(7)."""
-    found = False
-    try:
-        with suppress(BlockingIOError):
-            while messages := events.recv(65536):
-                while len(messages) >= 16:
-                    length, kind = struct.unpack_from("=IH", messages)
-                    found |= kind & 0xFF <= NFT_MSG_DELRULE
-                    messages = messages[max(16, (length + 3) & ~3) :]
-    except OSError:
-        # There were too many.
-        return True
-    return found
 
 
 def has_rules(listed: str, subnet: str, addresses: set[str]) -> bool:

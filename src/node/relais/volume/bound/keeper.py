@@ -5,8 +5,8 @@ import time
 from contextlib import suppress
 
 from relais.system import nftables
-from relais.system.files import read_text
-from relais.system.paths import PROGRAMS
+from relais.system.files import read_text, touch
+from relais.system.paths import PROGRAMS, former_copy
 from relais.system.process import STDOUT, Failed, Process, start, succeeds
 from relais.volume import disks, syncthing
 from relais.volume.bound import folders, mounts, owners, spare
@@ -25,12 +25,12 @@ class Keeper:
         self.events, self.has_event = nftables.open_events(), True
         self.follower: Process | None = None
         self.began_at, self.error, self.had_copy = 0.0, "", False
+        # The other node was the last one to have the volume.
+        self.is_spare = False
 
     def look(self, drbd: Drbd) -> None:
         volume, state = self.volume, self.volume.read_state()
-        with suppress(OSError):
-            while self.events.recv(1 << 16):
-                self.has_event = True
+        self.has_event |= nftables.has_changes(self.events)
         with suppress(BlockingIOError), volume.lock("folders", waits=False):
             self.keep_notes(drbd)
         is_complete = state is not None and state["isComplete"]
@@ -38,6 +38,7 @@ class Keeper:
         if has_copy and not self.had_copy:
             succeeds("systemctl", "start", "--no-block", f"relais-volume-{volume.name}.versions.service")
         self.had_copy = has_copy
+        self.is_spare = drbd.peer_role == "Primary" or (self.is_spare and not drbd.is_primary())
         self.follow(is_complete=is_complete)
 
     def keep_notes(self, drbd: Drbd) -> None:
@@ -75,9 +76,13 @@ class Keeper:
         with volume.lock("fill"):
             if volume.is_mounted() and folders.is_serving(volume):
                 folders.give_back(volume, spare.list_copies(volume))
-            elif volume.node in load_own(volume).record.complete and spare.list_copies(volume):
+                return
+            if volume.node in load_own(volume).record.complete and spare.list_copies(volume):
                 with suppress(OSError):
                     self.copy_last_files()
+            # Visitors go on deleting files on the other node. Syncthing must not bring them back from here.
+            for path in spare.list_copies(volume) if self.is_spare else ():
+                touch(former_copy(path))
 
     def copy_last_files(self) -> None:
         volume, top = self.volume, f"{self.volume.run}/last-snapshot"
