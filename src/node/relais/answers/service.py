@@ -4,12 +4,10 @@ Without it, the kernel lets answers pass: sessions are still copied, and a site 
 """
 
 import json
-import select
 import signal
 import sys
 import threading
 import time
-from contextlib import suppress
 from functools import partial
 
 from relais.answers.hold import Hold, Replicated
@@ -22,7 +20,6 @@ from relais.system.files import touch
 from relais.system.held_packets import Queue
 from relais.system.package import Inputs
 from relais.system.paths import ANSWERS
-from relais.system.process import succeeds
 
 SETTINGS = "/etc/relais/answers.json"
 ADMIT_S, PAUSE_S = 0.25, 0.5
@@ -48,10 +45,7 @@ def main() -> None:
                 hold.admit(ADMIT_S)
             time.sleep(PAUSE_S)
             # The reload of a firewall may remove the rules.
-            has_event = bool(select.select([events], [], [], 0)[0])
-            with suppress(OSError):
-                while events.recv(1 << 16):
-                    pass
+            has_event = nftables.has_changes(events)
     finally:
         for service in services:
             answer_queue.end(service["queue"])
@@ -69,9 +63,7 @@ def start_queue(service: Service, hold: Hold) -> threading.Thread:
     def commit() -> bool:
         if hold.commit():
             return True
-        # They would repeat their answers if the address came back.
-        for address in service["addresses"]:
-            succeeds("ss", "--kill", "--tcp", "src", f"[{address}]", limit_s=5)
+        answer_queue.end_connections(service["addresses"])
         return False
 
     thread = threading.Thread(target=Queue(service["queue"]).run, args=(commit,), daemon=True)

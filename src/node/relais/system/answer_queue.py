@@ -6,7 +6,7 @@ The rules are those of iptables, because not every kernel has the statement `que
 from collections.abc import Iterable, Mapping, Sequence
 
 from relais.system.files import read_text
-from relais.system.process import run
+from relais.system.process import run, succeeds
 
 # For each tool, the longest TCP packet without data. To hold these, too, would slow uploads down.
 HEADERS = {"iptables": 80, "ip6tables": 100}
@@ -47,6 +47,12 @@ def end(queue: int) -> None:
         if any(line.startswith(f":{chain} ") for line in lines):
             jumps = [f"-D{line[2:]}" for line in lines if line.endswith(f" -j {chain}")]
             load(tool, [*jumps, f"-F {chain}", f"-X {chain}"])
+
+
+def end_connections(addresses: Iterable[str]) -> None:
+    """After their packets were dropped. They would repeat these answers if the address came back. It never fails."""
+    for address in addresses:
+        succeeds("ss", "--kill", "--tcp", "src", f"[{address}]", limit_s=5)
 
 
 def has_packets(queue: int) -> bool:

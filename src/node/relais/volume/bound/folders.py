@@ -15,7 +15,7 @@ from relais.system.files import read_text, remove, sync_path, write_file
 from relais.system.held_visitors import Visitors
 from relais.system.nftables import refuse_visitors
 from relais.system.paths import BEHIND
-from relais.system.process import Failed, run, succeeds
+from relais.system.process import Failed, run
 from relais.volume import direct, fill, mount
 from relais.volume.bound import mounts, owners, spare, users
 from relais.volume.drbd import read_drbd
@@ -89,9 +89,7 @@ def finish(volume: Volume) -> None:
     finally:
         with volume.lock("folders"):
             if os.path.exists(f"{volume.run}/queues"):
-                # They would repeat their answers if the address came back.
-                for address in addresses_of(volume):
-                    succeeds("ss", "--kill", "--tcp", "src", f"[{address}]", limit_s=5)
+                answer_queue.end_connections(addresses_of(volume))
                 answer_queue.end(volume.settings["number"])
                 remove(f"{volume.run}/queues")
             for path in {*spare.list_copies(volume), *(each["path"] for each in volume.bound)}:
