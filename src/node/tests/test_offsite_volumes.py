@@ -110,3 +110,14 @@ class Volumes(unittest.TestCase):
         Mirror(lambda _: False, writes=True, is_exact=True).follow(str(self.disk), self.path)
         self.assertEqual((os.listxattr(f"{self.path}/db/data"), os.listxattr(f"{self.path}/db")), (["user.then"], []))
         self.assertEqual(os.stat(f"{self.path}/db/data").st_mode, data.stat().st_mode)
+
+    @unittest.skipUnless(os.geteuid() == 0, "It gives files to other users.")
+    def test_the_restore_of_a_site_gives_its_files_the_number_that_its_account_has_here(self):
+        for is_of_stack, wanted in ((False, [998, 7]), (True, [997, 7])):
+            live = self.top / f"live-{is_of_stack}"
+            live.mkdir()
+            for path, owner in ((self.disk, 997), (self.disk / "db/data", 997), (self.disk / "db", 7), (live, 998)):
+                os.chown(path, owner, owner)
+            mirror = Mirror(lambda _: False, writes=True, is_exact=True, is_of_stack=is_of_stack)
+            mirror.follow(str(self.disk), str(live))
+            self.assertEqual([(live / name).stat().st_uid for name in ("db/data", "db")], wanted)

@@ -66,7 +66,8 @@ def follow(site: Site, copy: str, mirror: Mirror) -> Mirror:
     for folder in site.folders:
         if os.path.islink(copy + folder) or not os.path.isdir(copy + folder):
             raise Refused(f"The backup of that time does not have {folder}.", "Take a later moment.")
-        mirror.is_exact = any(os.path.realpath(each["path"]) == folder for each in mirrored_folders())
+        mirrored = [each for each in mirrored_folders() if os.path.realpath(each["path"]) == folder]
+        mirror.is_exact, mirror.is_of_stack = bool(mirrored), any("volume" not in each for each in mirrored)
         mirror.follow(copy + folder, folder)
     return mirror
 

@@ -24,6 +24,8 @@ class Mirror:
     writes: bool
     # For a mirrored volume: owners, modes and extended attributes are those of the copy.
     is_exact: bool = False
+    # The accounts of containers have the same numbers on each node.
+    is_of_stack: bool = False
     # Paths, by what happens to them.
     changes: dict[str, list[str]] = field(default_factory=lambda: {"restored": [], "replaced": [], "removed": []})
     users: dict[int, int] = field(default_factory=dict)
@@ -33,7 +35,7 @@ class Mirror:
         """The owner may have another number on this node, or the site another user by now."""
         then, now = os.stat(copy), os.stat(folder)
         self.users, self.groups = {then.st_uid: now.st_uid}, {then.st_gid: now.st_gid}
-        if self.is_exact:
+        if self.is_of_stack:
             self.users, self.groups = {}, {}
         with _entered(folder) as live:
             self._folder(copy, live, folder)
