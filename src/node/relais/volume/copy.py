@@ -81,24 +81,23 @@ class Copy:
     def ask_soon(self) -> None:
         self.asked = (None, 0)
 
-    def follow(self, drbd: Drbd) -> bool:
-        """Returns whether it has asked the arbiter."""
+    def follow(self, drbd: Drbd) -> None:
         now, sight = time.monotonic(), (drbd[:6], self.wanted_size, self.volume.is_mounted())
         has_writes = drbd.written != self.counted[0] and now > self.counted[1] + COUNT_S
         is_settled = len(self.own.record.complete) == 2 and sight == self.asked[0] and not has_writes
         if now < self.asked[1] + (ASK_AGAIN_S if self.error else ASK_S if is_settled else 0):
-            return False
+            return
         self.asked = (sight, now)
         try:
             stored = self.arbiter.read()
         except OSError as error:
             self.error = str(error)
-            return False
+            return
         self.error = ""
         self.save(self.own._replace(record=rule.newest(stored, self.own)))
         if stored.generation > self.own.generation:
             self.withdraw(stored)
-            return True
+            return
         if not self.is_checked:
             os.close(os.open(self.checked_mark, os.O_CREAT, 0o600))
             self.is_checked = True
@@ -109,7 +108,6 @@ class Copy:
         drbd = read_drbd(self.volume)
         self.follow_recovery(drbd)
         self.update(stored, drbd)
-        return True
 
     def count(self) -> None:
         """The number on the disk is never the lower one, unless the disk has lost what it had."""

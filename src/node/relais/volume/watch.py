@@ -130,7 +130,10 @@ class Watcher:
             drbdadm(self.volume, "disconnect", "--force")
 
     def follow_record(self) -> None:
-        if self.drbd.disk and self.copy.follow(self.drbd):
+        before = self.copy.own._replace(generation=0)
+        if self.drbd.disk:
+            self.copy.follow(self.drbd)
+        if self.copy.own._replace(generation=0) != before:
             self.refresh()
         if self.drbd.disk and self.drbd.connection in ("", "StandAlone") and not self.is_muted():
             # DRBD would make it wait until a promotion has ended, and answer nobody meanwhile.
