@@ -40,6 +40,8 @@ export const shopWithStack = (name: string, files: 'mirrored' | 'copied', ofShop
   services: [[...ofShop[files], ...ofStack[files]]],
   // Three requests a second in all, so that one core can carry the lab.
   writeEveryMs: 2000,
+  // Each look reads a snapshot through the second kernel. On a slow machine, it would never catch up with the visitors.
+  ...(files === 'mirrored' && { isCheckedAtRest: true }),
   work: [oneHolder, pages, containersOfSite, containersOnce],
   files: ({ web1, web2, arbiter, addresses }, version) => ({
     'relais.yaml': `cluster: ${name}
