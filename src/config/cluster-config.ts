@@ -10,6 +10,7 @@ import type { SyncOptions } from '../subjects/uploads/synced-folder-schema.ts';
 import type { JobConfig } from './job-config.ts';
 import type { MigrateConfig } from './schema/migrate-schema.ts';
 import type { ExpectedUrl, SiteConfig } from './site-config.ts';
+import type { MirroredFolder } from './volume-config.ts';
 import type { WorkerConfig } from './worker-config.ts';
 
 export interface ClusterConfig {
@@ -165,29 +166,6 @@ export interface ServiceConfig {
   /** IDs of other objects in the CIB that this service replaces. */
   readonly replaces?: readonly string[];
   readonly place: Place;
-}
-
-export interface MirroredFolder {
-  /** That of its stack, or of its service. */
-  readonly name: string;
-  readonly folder: string;
-  /** For the volume of a service: its folders, each of which is mounted at its own path. */
-  readonly bound?: readonly BoundFolder[];
-  /** Patterns that the backups leave out. */
-  readonly except?: readonly string[] | undefined;
-  /** How long its deleted files are kept. The default is 30. */
-  readonly keepDays?: number | undefined;
-  /** The data of database servers, as paths from its top: `/mongodb`. */
-  readonly serverFolders?: readonly string[] | undefined;
-  readonly place: Place;
-}
-
-export interface BoundFolder {
-  readonly path: string;
-  readonly except: readonly string[];
-  readonly keepDays?: number | undefined;
-  /** In the first round of its move. Syncthing still copies it, so it is in `sync`, too. */
-  readonly isCopied?: true;
 }
 
 /** `backups:` at the top of the file. */

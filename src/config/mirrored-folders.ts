@@ -1,6 +1,7 @@
 /** Decides which folders are on a mirrored volume. */
-import type { ClusterConfig, MirroredFolder, ServiceConfig } from './cluster-config.ts';
+import type { ClusterConfig, ServiceConfig } from './cluster-config.ts';
 import { volumesFolder } from './stack-names.ts';
+import type { MirroredFolder } from './volume-config.ts';
 
 export const mirroredFoldersOf = ({
   services,

@@ -1,7 +1,7 @@
 /** Lists and restores deleted files: program_data/deleted_files.py for a copied folder, volume/versions/ for a mirrored one. */
 import { type Command, command, script, withStdin, withTimeout } from '../../command/command.ts';
 import { programsFolder, sentProgram } from '../../command/node-package.ts';
-import type { MirroredFolder } from '../../config/cluster-config.ts';
+import type { MirroredFolder } from '../../config/volume-config.ts';
 import { versionsFolder } from '../uploads/configuration-xml.ts';
 import { asOwnerProgram, configurationFolder } from '../uploads/copied-folder.ts';
 

@@ -1,8 +1,8 @@
 /** Keeps the deleted and replaced files of mirrored volumes, for `relais files`. See docs/decisions/backups.md */
 import { entryPoint } from '../../command/node-package.ts';
 import { runPaths } from '../../command/run-paths.ts';
-import type { BoundFolder, MirroredFolder } from '../../config/cluster-config.ts';
 import { mirroredFoldersOf } from '../../config/mirrored-folders.ts';
+import type { BoundFolder, MirroredFolder } from '../../config/volume-config.ts';
 import type { VersionsSettings } from '../../contracts/volume-versions.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
 import { assistants, emptyInventory } from '../lifecycle.ts';

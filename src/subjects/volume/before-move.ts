@@ -1,7 +1,7 @@
 /** Waits until the next node has a complete copy of each volume. Otherwise its programs could not start. */
 import { setTimeout as pause } from 'node:timers/promises';
-import type { MirroredFolder } from '../../config/cluster-config.ts';
 import { mirroredFoldersOf } from '../../config/mirrored-folders.ts';
+import type { MirroredFolder } from '../../config/volume-config.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import type { BeforeMove, Move } from '../lifecycle.ts';
 import { isMirroring, volumeStates } from './volume-fact.ts';

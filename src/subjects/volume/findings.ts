@@ -1,6 +1,7 @@
 /** Finds what is wrong with the two copies of each mirrored volume. */
-import type { MirroredFolder } from '../../config/cluster-config.ts';
+
 import { mirroredFoldersOf } from '../../config/mirrored-folders.ts';
+import type { MirroredFolder } from '../../config/volume-config.ts';
 import type { VolumeState } from '../../contracts/volume.ts';
 import { type Diagnostic, fault, warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';

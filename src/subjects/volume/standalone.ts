@@ -1,8 +1,9 @@
 /** After `relais leave`, the kept node has each volume as a plain folder. src/node/relais/volume/dissolve.py does the work. */
 import { type Command, command } from '../../command/command.ts';
 import { sentProgram } from '../../command/node-package.ts';
-import type { ClusterConfig, MirroredFolder } from '../../config/cluster-config.ts';
+import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { mirroredFoldersOf } from '../../config/mirrored-folders.ts';
+import type { MirroredFolder } from '../../config/volume-config.ts';
 import { stacksOf } from '../compose/compose.ts';
 import { leaveCommand, type Standalone } from '../lifecycle.ts';
 import { volumesHome } from './names.ts';
