@@ -117,20 +117,8 @@ export const offTheVolume: StoryEvent = {
     await expectMirrored(scene, []);
     await applyWith((text) => text);
     await expectMirrored(scene, folders);
-    await deleteOlderVersions(scene);
   },
 };
-
-/** Syncthing merges the spare's plain copy, so a file that visitors have just replaced is there twice. The admin deletes the older one as `status` says. */
-const deleteOlderVersions = ({ admin }: Scene): Promise<void> =>
-  lookUntil(async () => {
-    const { verdict, headline, findings } = await admin.status();
-    for (const { code, host, remedy } of findings) {
-      const [deletion] = /rm -r \S+\/conflicts\.kept-\S+$/.exec(remedy ?? '') ?? [];
-      if (code === 'status/changed-twice' && host && deletion) await admin.on(host, deletion);
-    }
-    expect(verdict, headline).toBe('green');
-  }, limitMs);
 
 export const leftAsFolders: StoryEvent = {
   name: 'leave',
