@@ -48,6 +48,8 @@ export const fromSyncthing: StoryEvent = {
     else await readAll(...apply);
     await scene.welcomeVisitors();
     writeVersion(scene, '1');
+    // These hosts have database servers that are stopped, so relais can't know whether the site logs in as www-data.
+    if (earlier) editFile(scene, (text) => text.replace('default: yes', '$&, user: site_shop_test'));
     expect((await readAll('plan')).replaceAll(/\s+/g, ' ')).toContain('The files of web move onto a mirrored volume');
     await scene.unnoticed(() => readAll(...apply));
     await quickenStore(scene, `/var/lib/relais-store/clusters/${scene.site.name}`);
