@@ -202,7 +202,7 @@ export const keptPackages = (desired: State, observed: Observed, gone: readonly 
   return [
     note('plan/packages-stay', {
       message: `${names.join(', ')} ${stay} installed on ${[...nodes].join(', ')}, although the file no longer needs ${them}.`,
-      remedy: `If nothing else needs ${them}, remove ${them} by hand: apt-get remove ${names.join(' ')}`,
+      remedy: `To remove ${them} unless another package needs ${them}, type there: apt-mark auto ${names.join(' ')}; apt-get autoremove`,
     }),
   ];
 };
