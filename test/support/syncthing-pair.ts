@@ -29,8 +29,8 @@ export interface CopyingNode {
   readonly crash: (flushedUntilMs?: number) => Promise<void>;
   /** Whether it has the service's address from its next boot on. */
   readonly setVisitors: (where: 'here' | 'elsewhere') => void;
-  /** Notes that its folder was only the copy of a volume until now. */
-  readonly endVolume: () => void;
+  /** Notes that it has no file which the other node never had. */
+  readonly markAsCopy: () => void;
   /** Copies the index, and returns the function that puts this copy back. */
   readonly saveIndex: () => () => void;
   /** Lets Syncthing announce all changes now. */
@@ -143,7 +143,7 @@ const nodeAt = (root: string): CopyingNode => {
     startFlush: () => {
       flush = run('flush');
     },
-    endVolume: () => writeFileSync(path.join(root, `run-former-copy${uploads.replaceAll('/', ':')}`), ''),
+    markAsCopy: () => writeFileSync(path.join(root, `run-only-copy${uploads.replaceAll('/', ':')}`), ''),
     setLink: (wanted) => post(`system/${wanted}`),
     uploads,
     state,

@@ -174,14 +174,18 @@ describe.concurrent('after a boot', { timeout: 240_000 }, () => {
     expect(one.aside()).toEqual({ changed: 'old', 'folder/deleted': 'old' });
   });
 
-  it('after the end of a volume, what visitors have deleted since does not come back from the spare', async (test) => {
+  it.for([
+    ['after the end of a volume', []],
+    ['with a new owner', ['.stfolder']],
+  ] as const)('%s, what visitors have deleted since does not come back from the spare', async ([, markers], test) => {
     const [one, two, end] = await syncthingPair();
     test.onTestFinished(end);
     one.setVisitors('here');
     write(two, before);
+    for (const marker of markers) mkdirSync(path.join(two.uploads, marker));
     execFileSync('cp', ['-a', `${two.uploads}/.`, one.uploads]);
     await moment();
-    two.endVolume();
+    for (const node of [one, two]) node.markAsCopy();
     await moment();
     write(one, { changed: 'newer', added: 'newer' });
     remove(one, 'folder');
@@ -189,7 +193,8 @@ describe.concurrent('after a boot', { timeout: 240_000 }, () => {
     await Promise.all([one.boot(), two.boot()]);
     await allHave([one, two], { ...after, 'written later': 'whole' });
     expect([two.aside(), two.versions()]).toEqual([{}, ['old', 'old']]);
-    for (const { uploads } of [one, two]) expect(readdirSync(uploads)).not.toContain('folder');
+    const names = () => [one, two].flatMap(({ uploads }) => readdirSync(uploads));
+    await vi.waitFor(() => expect(names().filter((name) => /^folder|^\.relais/.test(name))).toEqual([]), patience);
   });
 
   it('without its disk, the folder is not copied until it was examined', async (test) => {

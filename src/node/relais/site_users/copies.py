@@ -1,13 +1,16 @@
 """A folder is replicated by the Syncthing of its owner. So its snapshots and deleted files go to a new owner, too."""
 
 import json
+import os
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Any
 
+from relais.clients.syncthing import SNAPSHOTS, Syncthing
 from relais.site_users.machine import acting_as, as_user, call, is_active, update_file
-from relais.system.files import read_json
+from relais.system.files import read_json, touch
+from relais.system.paths import only_copy_until, syncthing_socket
 from relais.system.process import PIPE, Failed, start
 
 STATES = Path("/var/lib/relais-files")
@@ -26,13 +29,31 @@ def stopped(users: set[str]) -> Iterator[None]:
     """The apply or the rollback starts Syncthing again, with its new folders."""
     units = [f"{name}@{user}.service" for user in sorted(users) for name in ("relais-files", "relais-files-flush")]
     running = [unit for unit in (*units, SNAPSHOTS_UNIT) if users and is_active(unit)]
+    owners = {folder: os.stat(folder).st_uid for user in users for folder in _list_sent(user)}
     try:
         if running:
             call("systemctl", "stop", *running)
         yield
+        # The new index will not know what visitors delete until then. The spare must not bring it back.
+        for folder in (each for each, owner in owners.items() if os.stat(each).st_uid != owner):
+            touch(only_copy_until(folder))
     finally:
         if SNAPSHOTS_UNIT in running:
             call("systemctl", "start", SNAPSHOTS_UNIT)
+
+
+def _list_sent(user: str) -> list[str]:
+    """Returns the folders of which each other node is connected, and needs nothing. Without an answer, none."""
+    syncthing, sent = Syncthing(syncthing_socket(user), 10), []
+    with suppress(OSError, KeyError):
+        own = syncthing.ask("GET", "system/status")["myID"]
+        for folder in syncthing.ask("GET", "config/folders"):
+            peers = [each["deviceID"] for each in folder["devices"] if each["deviceID"] != own]
+            states = [syncthing.ask("GET", "db/completion", folder=folder["id"], device=peer) for peer in peers]
+            is_sent = all(each["remoteState"] == "valid" and each["needItems"] == 0 for each in states)
+            if is_sent and folder["id"] != SNAPSHOTS and os.path.isdir(folder["path"]):
+                sent.append(folder["path"])
+    return sent
 
 
 def hand_over(folder: str, former: str, user: str) -> None:

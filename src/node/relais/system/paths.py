@@ -92,9 +92,9 @@ TRIAL_LOCK = "/run/relais-trial.lock"
 BACKUP_FAILURE = "/run/relais-backup-failure"
 
 
-def former_copy(folder: str | os.PathLike[str]) -> str:
-    """Has the time at which a volume has ended, on the node where this folder was only a copy of it."""
-    return f"{RUN_PREFIX}former-copy{os.fspath(folder).replace('/', ':')}"
+def only_copy_until(folder: str | os.PathLike[str]) -> str:
+    """Has a time up to which this node had no file there that the others lacked. Syncthing then gets a new index."""
+    return f"{RUN_PREFIX}only-copy{os.fspath(folder).replace('/', ':')}"
 
 
 def syncthing_socket(user: str) -> str:

@@ -9,6 +9,7 @@ import stat
 import time
 from collections import deque
 from contextlib import suppress
+from functools import partial
 from pathlib import Path
 
 from relais.clients.syncthing import Announced, Syncthing
@@ -16,7 +17,7 @@ from relais.uploads.aside import drop_conflict_copies, drop_redundant, keep_as_v
 from relais.uploads.decide import HeldFile, Verdict, decide, is_same
 from relais.uploads.disk import inspect, is_unchanged, walk
 from relais.uploads.record import MAX_HELD, FolderRecord, write_held, write_records
-from relais.uploads.settings import Folder, Settings
+from relais.uploads.settings import SCANNED, Folder, Settings
 from relais.uploads.sqlite import is_sqlite_file
 
 STEP_S = 0.5
@@ -67,9 +68,18 @@ class CatchUp:
                 present = [name for name in record.held if inspect(folder.path / name)]
                 self._hold(folder, present, holds_all=record.holds_all)
         self._await_index(QUIET_STEPS)
-        if any(self._is_second(folder) for folder in learning):
+        copies = list(filter(self._is_copy, learning))
+        others = [folder for folder in learning if folder not in copies]
+        if any(map(self._is_second, others)):
             self._await_index(2 * QUIET_STEPS)
-        self._learn(learning)
+        self._learn(others)
+        self._announce_scans([folder for folder in self._folders if folder not in copies])
+        if copies:
+            # The first scan of a large folder takes an hour, in which its index may be quiet.
+            while any(self._is_copy(each) and not self._syncthing.announced(each.id, SCANNED) for each in copies):
+                time.sleep(STEP_S)
+            self._learn(copies)
+            self._announce_scans(copies)
         self._await_files()
         drop_conflict_copies(self._settings, self._same)
         for step in range(TIDY_STEPS):
@@ -86,6 +96,19 @@ class CatchUp:
         for folder in folders:
             self._records[folder.id].is_learning = False
         write_records(self._settings.state, self._records)
+
+    def _is_copy(self, folder: Folder) -> bool:
+        restored_at = self._records[folder.id].restored_at
+        return restored_at is not None and restored_at == folder.only_copy_until()
+
+    def _announce_scans(self, folders: list[Folder]) -> None:
+        """Once for each index. Syncthing finishes its own scan first. A full disk must not keep this node behind."""
+        for folder in folders:
+            if not folder.has_snapshots and self._syncthing.announced(folder.id, SCANNED) is None:
+                with suppress(OSError):
+                    for change in (partial(Path.mkdir, exist_ok=True), Path.rmdir):
+                        change(folder.path / SCANNED)
+                        self._syncthing.ask("POST", "db/scan", folder=folder.id, sub=SCANNED)
 
     def _peers(self) -> list[str]:
         return [device for device in self._settings.devices if device != self._own_id]
@@ -160,12 +183,10 @@ class CatchUp:
         if found is None:
             return True
         other = self._syncthing.announced(folder.id, name)
-        # A node that has taken over meanwhile keeps what its visitors see.
-        was_spare = record.restored_at is not None and record.restored_at == folder.copied_from_volume_at()
-        was_spare = was_spare and not folder.has_visitors()
+        is_copy = self._is_copy(folder)
         if stat.S_ISDIR(found.st_mode):
             is_deleted = other is not None and other.kind == "deleted" and found.st_ctime < time.time() - 60
-            if is_deleted or (was_spare and other is None):
+            if is_deleted or (is_copy and other is None):
                 with suppress(OSError):
                     path.rmdir()
             return True
@@ -180,7 +201,7 @@ class CatchUp:
             modified_at=found.st_mtime,
             is_suspect=record.suspects.get(name) == found.st_ctime_ns,
             is_restored=is_restored,
-            is_from_volume=is_restored and was_spare,
+            is_copy=is_restored and is_copy,
             may_be_unsent=record.had_visitors and announced_at < int(found.st_mtime),
             should_stay=record.holds_all or folder.has_snapshots or folder.has_visitors(),
         )

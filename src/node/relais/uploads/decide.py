@@ -32,8 +32,8 @@ class HeldFile:
     is_suspect: bool
     # It came with a folder from a backup.
     is_restored: bool
-    # It was copied from a volume that another node had, and which that node has as a plain folder now.
-    is_from_volume: bool
+    # The other nodes had it, too. So any difference is a later change of theirs.
+    is_copy: bool
     # Visitors may have written it here, and no other node has heard of that.
     may_be_unsent: bool
     # Fetching it again would cost too much, or visitors would miss it meanwhile.
@@ -43,7 +43,7 @@ class HeldFile:
 def decide(own: HeldFile, other: Announced | None) -> Verdict:
     """`other` is what the other nodes have under the same name."""
     is_equal = other and other.kind == "file" and not own.is_link and is_same(own.size, own.modified_at, other)
-    if own.is_from_volume and not is_equal:
+    if own.is_copy and not is_equal:
         return Verdict.OUTDATED
     if other is None:
         return Verdict.ASIDE if own.is_suspect else Verdict.STAYS

@@ -11,6 +11,8 @@ from relais.system import paths
 from relais.system.addresses import is_local
 
 _OF_SYNCTHING = {".stfolder", ".stignore", ".stversions"}
+# A folder that exists for a moment. An index is sent in order, so it is complete when it has this name.
+SCANNED = ".relais-scanned"
 
 
 @dataclass(frozen=True)
@@ -39,10 +41,12 @@ class Folder:
         mark = paths.files_elsewhere(self.path)
         return self.address is not None and is_local(self.address) and not os.path.exists(mark)
 
-    def copied_from_volume_at(self) -> float | None:
-        """In seconds since 1970. Its files from before then are not this node's own."""
+    def only_copy_until(self) -> float | None:
+        """In seconds since 1970. A node with visitors keeps what they see."""
+        if self.has_visitors() or not self.is_copied(SCANNED):
+            return None
         try:
-            return os.stat(paths.former_copy(self.path)).st_mtime
+            return os.stat(paths.only_copy_until(self.path)).st_mtime
         except FileNotFoundError:
             return None
 

@@ -17,7 +17,7 @@ from relais.uploads.owner_list import FETCHED
 from relais.uploads.record import FolderRecord, read_records, write_held, write_records
 from relais.uploads.settings import Folder, Settings
 
-# From the end of a volume to the start of Syncthing. Later, the other node's folder may no longer be the volume's.
+# From the end of a volume, or a change of owner, to the start of Syncthing. Later, the other node may have lost files.
 SAME_APPLY_S = 6 * 3600
 
 
@@ -71,16 +71,14 @@ def _begin_new_folders(settings: Settings, boot: Boot, records: dict[str, Folder
     for folder in settings.folders:
         is_marked, is_restored = folder.marker.is_dir(), folder.id in restored
         was_copied = is_marked or is_restored or folder.id in copied or folder.id in records
+        record, copy_until = records.get(folder.id, FolderRecord(boot.name)), folder.only_copy_until() or 0
+        is_copy = copy_until > time.time() - SAME_APPLY_S and (record.holds_all or folder.id not in records)
         # With an index and no marker, the disk may not be mounted.
-        if has_index and was_copied:
+        if has_index and was_copied and not is_copy:
             continue
-        record = records.get(folder.id, FolderRecord(boot.name))
-        copied_at = folder.copied_from_volume_at()
-        if is_restored:
-            record.restored_at = time.time()
-        elif not was_copied and copied_at is not None and copied_at > time.time() - SAME_APPLY_S:
-            record.restored_at, was_copied = copied_at, True
-        record.held, record.holds_all, record.is_learning, record.is_behind = [], was_copied, was_copied, True
+        holds = was_copied or is_copy
+        record.held, record.holds_all, record.is_learning, record.is_behind = [], holds, holds, True
+        record.restored_at = time.time() if is_restored else copy_until if is_copy else record.restored_at
         records[folder.id] = record
         write_records(settings.state, records)
         # Syncthing reports a folder that can't be written.

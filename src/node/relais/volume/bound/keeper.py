@@ -6,7 +6,7 @@ from contextlib import suppress
 
 from relais.system import nftables
 from relais.system.files import read_text, touch
-from relais.system.paths import PROGRAMS, former_copy
+from relais.system.paths import PROGRAMS, only_copy_until
 from relais.system.process import STDOUT, Failed, Process, start, succeeds
 from relais.volume import disks, syncthing
 from relais.volume.bound import folders, mounts, owners, spare
@@ -82,7 +82,7 @@ class Keeper:
                     self.copy_last_files()
             # Visitors go on deleting files on the other node. Syncthing must not bring them back from here.
             for path in spare.list_copies(volume) if self.is_spare else ():
-                touch(former_copy(path))
+                touch(only_copy_until(path))
 
     def copy_last_files(self) -> None:
         volume, top = self.volume, f"{self.volume.run}/last-snapshot"
