@@ -9,7 +9,6 @@ import stat
 import time
 from collections import deque
 from contextlib import suppress
-from functools import partial
 from pathlib import Path
 
 from relais.clients.syncthing import Announced, Syncthing
@@ -106,9 +105,12 @@ class CatchUp:
         for folder in folders:
             if not folder.has_snapshots and self._syncthing.announced(folder.id, SCANNED) is None:
                 with suppress(OSError):
-                    for change in (partial(Path.mkdir, exist_ok=True), Path.rmdir):
-                        change(folder.path / SCANNED)
+                    (folder.path / SCANNED).mkdir(exist_ok=True)
+                    try:
                         self._syncthing.ask("POST", "db/scan", folder=folder.id, sub=SCANNED)
+                    finally:
+                        (folder.path / SCANNED).rmdir()
+                    self._syncthing.ask("POST", "db/scan", folder=folder.id, sub=SCANNED)
 
     def _peers(self) -> list[str]:
         return [device for device in self._settings.devices if device != self._own_id]
