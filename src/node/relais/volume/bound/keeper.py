@@ -50,6 +50,7 @@ class Keeper:
             syncthing.end_for(paths)
         if drbd.peer_role == "Primary":
             for path in (each for each in folders.list_dropped(volume) if mounts.state_of(each) == mounts.PLAIN):
+                touch(only_copy_until(path))
                 spare.forget(volume, path)
         elif not drbd.is_suspended and not os.path.exists(volume.muted):
             for path in (each for each in spare.list_copies(volume) if mounts.state_of(each) == mounts.BOUND):
