@@ -51,7 +51,7 @@ class Syncthing:
     def ask(self, method, what, **query): return {"myID": "ONE", "needTotalItems": 0}
     def scan(self, folder): pass
     def list_needed(self, folder): return []
-    def announced(self, folder, name): return Announced("file", 3, (uploads / name).stat().st_mtime, {})
+    def announced(self, folder, name): return Announced("file", 3, (uploads / "a.png").stat().st_mtime, {})
     def start_fetching(self, folders):
         (uploads / "a.png").rename(uploads / "a.sync-conflict-20261226-181711-TWO.png")
         (uploads / "a.png").write_text("new")
