@@ -75,7 +75,7 @@ class CatchUp:
         self._announce_scans([folder for folder in self._folders if folder not in copies])
         if copies:
             # The first scan of a large folder takes an hour, in which its index may be quiet.
-            while any(self._is_copy(each) and not self._syncthing.announced(each.id, SCANNED) for each in copies):
+            while any(self._is_copy(each) and not self._is_scanned(each) for each in copies):
                 time.sleep(STEP_S)
             self._learn(copies)
             self._announce_scans(copies)
@@ -103,14 +103,19 @@ class CatchUp:
     def _announce_scans(self, folders: list[Folder]) -> None:
         """Once for each index. Syncthing finishes its own scan first. A full disk must not keep this node behind."""
         for folder in folders:
-            if not folder.has_snapshots and self._syncthing.announced(folder.id, SCANNED) is None:
+            if folder.has_snapshots or self._is_scanned(folder):
+                continue
+            with suppress(OSError):
+                (folder.path / SCANNED).mkdir()
+            try:
+                self._syncthing.ask("POST", "db/scan", folder=folder.id, sub=SCANNED)
+            finally:
                 with suppress(OSError):
-                    (folder.path / SCANNED).mkdir(exist_ok=True)
-                    try:
-                        self._syncthing.ask("POST", "db/scan", folder=folder.id, sub=SCANNED)
-                    finally:
-                        (folder.path / SCANNED).rmdir()
-                    self._syncthing.ask("POST", "db/scan", folder=folder.id, sub=SCANNED)
+                    (folder.path / SCANNED).rmdir()
+            self._syncthing.ask("POST", "db/scan", folder=folder.id, sub=SCANNED)
+
+    def _is_scanned(self, folder: Folder) -> bool:
+        return self._syncthing.announced(folder.id, SCANNED) is not None
 
     def _peers(self) -> list[str]:
         return [device for device in self._settings.devices if device != self._own_id]
@@ -185,7 +190,8 @@ class CatchUp:
         if found is None:
             return True
         other = self._syncthing.announced(folder.id, name)
-        is_copy = self._is_copy(folder)
+        # The address may have come and gone, which has ended the wait for the whole index.
+        is_copy = self._is_copy(folder) and self._is_scanned(folder)
         if stat.S_ISDIR(found.st_mode):
             is_deleted = other is not None and other.kind == "deleted" and found.st_ctime < time.time() - 60
             if is_deleted or (is_copy and other is None):
