@@ -17,13 +17,14 @@ echo >/proc/sys/kernel/hotplug
 echo 65536 >/proc/sys/vm/min_free_kbytes
 
 # vec0 leads to the host's daemon, and vec1 to the other nodes. It would lose its route with its last address.
+# Each segment costs a round trip through the daemon, and DRBD would send one for each page.
 ip -batch - <<END
 link set lo up
 address add $guest_ip/30 dev vec0
 link set vec0 up
 address add 192.0.0.4/32 dev vec1
-link set vec1 arp off gso_max_size 16384 up
-route add default dev vec1
+link set vec1 arp off up
+route add default dev vec1 mtu lock 16000 advmss 15960
 END
 
 ln -s /usr/lib/uml/modules /run/lib/modules

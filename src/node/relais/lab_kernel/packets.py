@@ -19,7 +19,7 @@ GUEST_MAC = "02:00:00:00:00:02"
 # For connections that the guest opens. Linux takes its own from below 61000.
 GUEST_PORTS = range(61000, 61128)
 
-ETH_P_IP = 0x0800
+ETH_P_IP, LONGEST_FRAME = 0x0800, 1500
 IP_PKTINFO, IP_MTU_DISCOVER, IP_FREEBIND = 8, 10, 15
 SO_ATTACH_FILTER, SO_SNDBUFFORCE, SO_RCVBUFFORCE = 26, 32, 33
 TCP_REPAIR = 19
@@ -93,7 +93,9 @@ class Packets:
                 packet = self.outer.recv(1 << 16)
                 header = bytearray(packet[: 4 * (packet[0] & 15)])
                 set_checksum(header, 10, b"")
-                self.inner.sendto(header + read_segment(packet), guest)
+                # Only a second kernel sends fragments, and its segments have their checksum.
+                segment = packet[len(header) :] if len(packet) > LONGEST_FRAME else read_segment(packet)
+                self.inner.sendto(header + segment, guest)
 
 
 def read_segment(packet: bytes) -> bytearray:
