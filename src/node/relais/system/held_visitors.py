@@ -10,8 +10,11 @@ from contextlib import suppress
 from relais.system.connections import Connection, close_connections, list_connections, read_output
 from relais.system.paths import INGRESS_CLOSING, server_state
 from relais.system.process import succeeds
+from relais.system.volume_load import VolumeLoad
 
 TABLE_PREFIX = "relais_hold_"
+# Apache pauses a request for 45 s at most: hand_over/queues.py.
+VOLUME_PATIENCE_S = 20
 # All ends by itself after 150 s, whatever becomes of this process.
 # A request has PSH set (RFC 9293, 3.9.1.2). A packet that only acknowledges a download has not.
 RULES = """\
@@ -57,6 +60,7 @@ class Visitors:
             now = self.find_uploads()
             # One that gets more than it sends only asks for many pages.
             first = {peer: surplus for peer, surplus in first.items() if peer in now and now[peer] >= surplus - 4096}
+        VolumeLoad().await_relief(until)
 
     def find_uploads(self) -> dict[str, float]:
         """Returns for each client and port how many more bytes it has sent than received."""
@@ -95,18 +99,22 @@ class Visitors:
     def finish_requests(self) -> int:
         """Requests under way come to their end, for 5 s at most, and downloads go on. Returns the count of cut uploads.
 
+        The time in which they wait for a mirrored volume does not count.
+
         Connections that nobody used for 3 s are closed, because their server may close them while their next request
         waits. That is dropped first, so that none is carried out and gets no answer.
         """
-        began, cut = time.monotonic(), 0
+        began, cut, volumes = time.monotonic(), 0, VolumeLoad()
         ended: set[tuple[str, str]] = set()
         while True:
             is_busy, ending, closing = False, [], []
+            volumes.look()
+            excused_s = min(volumes.saturated_s, VOLUME_PATIENCE_S)
             for each in list_connections(self.visited):
                 peer, waited_s = each.split_peer(), time.monotonic() - began
-                if peer is None or (each.unsent_bytes > 0 and waited_s > 1):
+                if peer is None or (each.unsent_bytes > 0 and waited_s > 1 + excused_s):
                     continue
-                if is_awaited(each, waited_s):
+                if is_awaited(each, waited_s, excused_s):
                     is_busy = True
                 elif peer not in ended:
                     ended.add(peer)
@@ -134,8 +142,8 @@ class Visitors:
         return "".join(f"add element {self.table} {name}_{kind_of(each)} {{ {each} }}\n" for each in elements)
 
 
-def is_awaited(connection: Connection, waited_s: float) -> bool:
-    if waited_s < 5 and connection.is_at_work():
+def is_awaited(connection: Connection, waited_s: float, excused_s: float) -> bool:
+    if waited_s < 5 + excused_s and connection.is_at_work():
         return True
     # A browser often asks for more as soon as it has an answer.
     # With TLS 1.3 the server speaks last while it works on the first request.

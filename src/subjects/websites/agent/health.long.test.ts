@@ -1,7 +1,17 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import { createServer as createSecured } from 'node:https';
 import type { AddressInfo } from 'node:net';
@@ -251,6 +261,33 @@ it.each([
   await untilRounds(4);
   expect(ready()).toEqual(['1']);
   writeFileSync(path.join(thread, 'stat'), '7 (apache2) T 1 7\n');
+  await vi.waitFor(() => expect(ready()).toEqual(['1', '0']), within);
+});
+
+it('leaves visitors with a program that waits for its mirrored volume, and no longer', async () => {
+  changes = [
+    ['/run/relais-volumes', folder],
+    ['/proc/self/mountinfo', `${folder}/mounts`],
+    ['/sys/dev/block', folder],
+  ];
+  install();
+  writeFileSync(`${folder}/mounts`, '9 1 147:0 / /srv/volumes/web rw - ext4 /dev/drbd0 rw,journal_async_commit\n');
+  mkdirSync(`${folder}/147:0`);
+  const writes = setInterval(() => {
+    writeFileSync(`${folder}/stat`, `0 0 0 0 0 0 0 0 1 ${Date.now()} 0\n`);
+    renameSync(`${folder}/stat`, `${folder}/147:0/stat`);
+  }, 20);
+  onTestFinished(() => clearInterval(writes));
+  const waiting = spawn(process.execPath, ['-e', answering], { stdio: ['ignore', 'pipe', 'inherit'] });
+  children.push(waiting);
+  const [port] = (await once(waiting.stdout, 'data')) as [Buffer];
+  const asks = { OCF_RESKEY_unit: 'notes.service', OCF_RESKEY_pages: `http://inform.test:${Number(port)}/` };
+  children.push(spawn(program, ['watch'], { env: environment(asks), stdio: 'inherit' }));
+  await vi.waitFor(() => expect(ready()).toEqual(['1']), within);
+  waiting.kill('SIGSTOP');
+  await untilRounds(7);
+  expect(ready()).toEqual(['1']);
+  clearInterval(writes);
   await vi.waitFor(() => expect(ready()).toEqual(['1', '0']), within);
 });
 

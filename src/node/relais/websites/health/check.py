@@ -4,7 +4,15 @@ import select
 import time
 
 from relais.websites.health.curl import Curl
-from relais.websites.health.machine import age_s, find_files, first_line, is_busy, now, read_recent_words
+from relais.websites.health.machine import (
+    age_s,
+    find_files,
+    first_line,
+    is_busy,
+    is_volume_slow,
+    now,
+    read_recent_words,
+)
 from relais.websites.health.options import CUT, ERRORS, HEALTHY, SILENT, UNAVAILABLE, UNKNOWN, Options, worst
 from relais.websites.health.other_nodes import compare_missing
 from relais.websites.health.page import Page
@@ -151,11 +159,15 @@ class Check:
         if server.accepts_others():
             server.note_alive(now())
             return False
-        if (now() - server.alive_at < 30 and (self.is_overrun() or server.is_starved())) or self.was_reloaded():
+        if (now() - server.alive_at < 30 and self.is_held_up()) or self.was_reloaded():
             return False
         # It may have had its turn just before that look.
         self.receive(0, server.alive_at, None)
         return server.patience_s() <= 0
+
+    def is_held_up(self) -> bool:
+        waits_for_volume = is_volume_slow() and not self.server.refused and not self.server.is_stopped()
+        return waits_for_volume or self.is_overrun() or self.server.is_starved()
 
     def is_listening_apache(self) -> bool:
         return self.options.is_apache and not self.server.refused

@@ -5,9 +5,12 @@ import time
 from contextlib import suppress
 
 from relais.system.process import Failed, attempt, start
+from relais.system.volume_load import VolumeLoad
 
 PROC = "/proc"
 PRESSURE = "/proc/pressure/cpu"
+# The watch looks each second.
+VOLUME_LOAD = VolumeLoad()
 
 
 def now() -> float:
@@ -21,11 +24,16 @@ def read_uptime() -> float:
 
 
 def is_busy() -> bool:
-    """Whether processes waited for a processor most of the last 10 seconds (kernel: accounting/psi).
+    """Whether processes waited for a processor most of the last 10 seconds (kernel: accounting/psi), or for a volume.
 
     Pages are slow then, and visitors would take that load along to another node.
     """
-    return float(first_line(PRESSURE).partition("avg10=")[2].partition(" ")[0] or 0) > 60
+    return float(first_line(PRESSURE).partition("avg10=")[2].partition(" ")[0] or 0) > 60 or is_volume_slow()
+
+
+def is_volume_slow() -> bool:
+    """The requests that have queued up meanwhile need some seconds more."""
+    return VOLUME_LOAD.was_saturated(within_s=5)
 
 
 def read_recent_words(path: str) -> list[str]:

@@ -9,7 +9,7 @@ from relais.system.package import Inputs
 from relais.system.process import DEVNULL, start
 from relais.websites.health.check import Check
 from relais.websites.health.daemons import Daemons
-from relais.websites.health.machine import changed_at, find_files, now, overwrite, read_uptime
+from relais.websites.health.machine import VOLUME_LOAD, changed_at, find_files, now, overwrite, read_uptime
 from relais.websites.health.options import Options
 from relais.websites.health.readiness import Readiness
 
@@ -58,6 +58,7 @@ class Watch:
     def listen(self) -> None:
         began = now()
         self.check.listen_for_a_second()
+        VOLUME_LOAD.look()
         if now() - began > 5:
             self.readiness.withdraw_after_pause()
         if (membership_at := read_membership_at()) != self.membership_at:
