@@ -1,5 +1,16 @@
-/** The answer of `/usr/local/lib/relais/files state`. */
+/** Settings of file replication, and the answer of `/usr/local/lib/relais/files state`. */
 import * as z from 'zod';
+
+/** /etc/relais/files/folders.json has a list of these. */
+export const replicatedFolderSchema = z.object({
+  path: z.string(),
+  service: z.string(),
+  /** The node that has it has the folder's visitors. */
+  address: z.string(),
+  except: z.array(z.string()).readonly(),
+});
+
+export type ReplicatedFolder = z.output<typeof replicatedFolderSchema>;
 
 export const troubleSchema = z.object({
   kind: z.string(),

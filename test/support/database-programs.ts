@@ -13,10 +13,11 @@ sys.path.append(${JSON.stringify(path.join(import.meta.dirname, '../../src/node'
 
 /** `look ADDRESS FOLDER` does once what `watch` does all the time. */
 const asNode = (root: string, node: string): string => `from types import SimpleNamespace
+from relais.clients import replicated_folders
 from relais.sqlite import home
 from relais.system import paths
 os.uname = lambda: SimpleNamespace(nodename="${node}")
-home.ETC, home.BOOT_ID = "${root}/etc", "${root}/${node}/boot"
+replicated_folders.FOLDERS, home.BOOT_ID = "${root}/folders.json", "${root}/${node}/boot"
 paths.syncthing_socket = lambda _: "${root}/${node}/api.sock"
 if sys.argv[1] == "look":
     from relais.sqlite import entries, search, watch

@@ -59,7 +59,7 @@ from pathlib import Path
 from relais.uploads import boot, replication as program, settings
 root = Path(sys.argv[3]).parent
 os.uname = lambda: types.SimpleNamespace(nodename=root.name)
-settings.Folder.has_visitors = lambda _: (root / "addresses").stat().st_size > 0
+settings.Folder.has_visitors = lambda _: (root / "folders.json").stat().st_size > 0
 name, began_at = sys.argv.pop(1).split()
 program.current_boot = lambda: boot.Boot(name, float(began_at))
 program.main()`;
@@ -138,7 +138,7 @@ const nodeAt = (root: string): CopyingNode => {
     const [answer] = await once(asked, 'response');
     await once(answer.resume(), 'end');
   };
-  writeFileSync(path.join(root, 'addresses'), '');
+  writeFileSync(path.join(root, 'folders.json'), '');
   return {
     startFlush: () => {
       flush = run('flush');
@@ -179,7 +179,10 @@ c.write_checkpoint(pathlib.Path(sys.argv[1]), sys.argv[2], c.Checkpoint(float(sy
     },
     setVisitors: (where) => {
       hasVisitors = where === 'here';
-      writeFileSync(path.join(root, 'addresses'), hasVisitors ? `127.0.0.1 ${uploads}\n` : '');
+      writeFileSync(
+        path.join(root, 'folders.json'),
+        hasVisitors ? JSON.stringify([{ path: uploads, address: '127.0.0.1', except: [] }]) : '',
+      );
     },
     saveIndex: () => {
       const index = path.join(state, readdirSync(state).find((name) => name.startsWith('index-')) ?? 'index');

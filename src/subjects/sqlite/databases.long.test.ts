@@ -372,8 +372,7 @@ describe.skipIf(!hasSqlite)('SQLite databases on two nodes', () => {
       writeFileSync(path.join(live(), 'Thumbs.db'), 'no database');
       mkdirSync(path.join(live(), 'index.db'));
     });
-    mkdirSync(path.join(root, 'etc', 'files'), { recursive: true });
-    writeFileSync(path.join(root, 'etc', 'files', 'except'), `${live()}\tcache\n${live()}\t/*.log\n`);
+    writeFileSync(path.join(root, 'folders.json'), JSON.stringify([{ path: live(), except: ['cache', '/*.log'] }]));
     write('one', 'a', 'cache');
     run('one', 'take');
     run('two', 'take');

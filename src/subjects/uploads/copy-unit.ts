@@ -4,6 +4,7 @@ import { entryPoint } from '../../command/node-package.ts';
 import { programText } from '../../command/program-text.ts';
 import { runPaths } from '../../command/run-paths.ts';
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
+import type { ReplicatedFolder } from '../../contracts/uploads.ts';
 import type { Element, Opening } from '../../plan/element.ts';
 import { type ControllerContent, withoutContent } from '../service-kind.ts';
 import {
@@ -37,10 +38,7 @@ export const copyElements = (
   };
   return [
     file(copyProgramFile, entryPoint('uploads.program'), 0o755),
-    file(`${configurationFolder}/addresses`, addressLines(config)),
-    ...(folders.some(({ except }) => except !== undefined)
-      ? [file(`${configurationFolder}/except`, exceptLines(folders))]
-      : []),
+    file(`${configurationFolder}/folders.json`, `${JSON.stringify(settingsOf(config, folders), undefined, 2)}\n`),
     file('/etc/systemd/system/relais-files@.service', unitText(config)),
     file('/etc/systemd/system/relais-files-flush@.service', flushService),
     ...(folders.some(({ keepsOwners }) => keepsOwners)
@@ -171,13 +169,12 @@ const ownersFiles = ({ path, program, keepsOwners }: CopiedFolder): readonly (re
 
 const dropInOf = (unit: string): string => `/etc/systemd/system/${unit}.d/relais-owners.conf`;
 
-/** A line for each address and folder, so that a node knows whether it has the visitors of a folder's program. */
-const addressLines = ({ services }: ClusterConfig): string =>
-  services.flatMap(({ address, sync = [] }) => sync.map((folder) => `${address.ip} ${folder}\n`)).join('');
-
-/** Lines for the .stignore of the folders: see src/subjects/sqlite/. */
-const exceptLines = (folders: readonly CopiedFolder[]): string =>
-  folders.flatMap(({ path, except = [] }) => except.map((pattern) => `${path}\t${pattern}\n`)).join('');
+const settingsOf = ({ services }: ClusterConfig, folders: readonly CopiedFolder[]): readonly ReplicatedFolder[] =>
+  services.flatMap(({ name: service, address, sync = [] }) =>
+    folders
+      .filter(({ path }) => sync.includes(path))
+      .map(({ path, except = [] }) => ({ path, service, address: address.ip, except })),
+  );
 
 const watchService = `[Unit]
 Description=Looks after the copies of folders, and tells people what is wrong with them

@@ -29,7 +29,7 @@ home = pathlib.Path(tempfile.mkdtemp(dir=sys.argv[2]))
 (home / "uploads/old").mkdir(parents=True)
 os.chdir(home / "uploads")
 (home / "a.xml").write_text(f'<c><folder id="a" path="{home}/uploads"/></c>')
-(home / "except").write_text(f"{home}/uploads\\tcache\\n{home}/uploads\\t/*.log\\n")
+(home / "folders.json").write_text(json.dumps([{"path": f"{home}/uploads", "address": None, "except": ["cache", "/*.log"]}]))
 watcher = flush.Watcher(settings.read_settings(home / "a.xml", home).folders[0])
 watcher.flush()
 synced, results = [], []

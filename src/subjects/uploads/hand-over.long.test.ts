@@ -18,13 +18,16 @@ let missing: number[] | undefined;
 /** The errors of the folder, and those that it has after a scan of its subfolder `ü`. */
 let errors: Record<'now' | 'afterScan', readonly { readonly path: string; readonly error: string }[]>;
 
+const listAt = (address: string): void =>
+  writeFileSync(at('list'), JSON.stringify([{ service: 'web', address, path: at('data') }]));
+
 beforeEach(async () => {
   folder = mkdtempSync(path.join(tmpdir(), 'relais-hand-over-'));
   for (const name of ['bin', 'data', snapshots]) mkdirSync(at(name), { recursive: true });
   writeFileSync(at(`${snapshots}/list`), 'a database');
   writeFileSync(at('log'), '');
   // The address is this machine's.
-  writeFileSync(at('list'), `web 127.0.0.1 ${at('data')}\n`);
+  listAt('127.0.0.1');
   const tools = {
     databases: `echo "databases $1" >>${at('log')}`,
     setpriv: 'shift 6; exec "$@"',
@@ -33,7 +36,7 @@ beforeEach(async () => {
   };
   for (const [name, text] of Object.entries(tools)) putProgram(at(`bin/${name}`), `#!/bin/sh\n${text}\n`);
   copyProgram(at('program'), 'uploads.hand_over.program', [
-    ['/etc/relais/hand-over', at('list')],
+    ['/etc/relais/files/folders.json', at('list')],
     ['{paths.PROGRAMS}/databases', at('bin/databases')],
     ['/etc/relais/moves', folder],
     ['"/var/lib/', `"${folder}/`],
@@ -174,7 +177,7 @@ it('a name that can not be copied keeps visitors on its node, until the file is 
 });
 
 it('such a name does not keep visitors away from its node, as other errors do', async () => {
-  writeFileSync(at('list'), `web 192.0.2.1 ${at('data')}\n`);
+  listAt('192.0.2.1');
   errors = { now: latin1, afterScan: latin1 };
   expect((await handOver('prepare', 'web')).said).toBe('complete\n');
   errors.now = [...latin1, { path: 'ä.png', error: 'syncing: no space left on device' }];

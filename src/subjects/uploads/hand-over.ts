@@ -6,7 +6,6 @@ import type { Element, FileElement } from '../../plan/element.ts';
 import { elsewhere, type Part } from '../hand-over/parts.ts';
 
 export const handOverProgram = '/usr/local/lib/relais/hand-over';
-const listFile = '/etc/relais/hand-over';
 const unit = 'relais-hand-over.service';
 
 /**
@@ -47,18 +46,13 @@ export const filesParts = ({ services, backends }: ClusterConfig): readonly Part
 };
 
 export const handOverElements = ({ services }: ClusterConfig, { name: node }: NodeConfig): readonly Element[] => {
-  const synced = services.filter(({ sync = [] }) => sync.length > 0);
-  const origin = synced[0]?.place;
+  const origin = services.find(({ sync = [] }) => sync.length > 0)?.place;
   if (origin === undefined) return [];
   const file = (path: string, content: string, mode: number): FileElement => {
     return { kind: 'file', node, path, content, mode, owner: 'root:root', of: 'systemd', origin };
   };
-  const lines = synced.flatMap(({ name, address, sync = [] }) =>
-    sync.map((folder) => `${name} ${address.ip} ${folder}\n`),
-  );
   return [
     file(handOverProgram, entryPoint('uploads.hand_over.program'), 0o755),
-    file(listFile, lines.join(''), 0o644),
     file(`/etc/systemd/system/${unit}`, unitText, 0o644),
     { kind: 'unit', node, unit, enabled: true, active: true, origin },
   ];

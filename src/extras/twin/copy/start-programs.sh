@@ -1,14 +1,16 @@
 # Made by relais twin: starts the programs that came with the copy once this machine is in the cluster and has all
 # files. Earlier they would begin with new, empty ones.
-list=/usr/local/lib/relais/start-programs.units
+list=/usr/local/lib/relais/start-programs.units folders=/etc/relais/files/folders.json
 has_all() {
   [ -e /var/lib/pacemaker/cib/cib.xml ] || return
-  [ -e /etc/relais/hand-over ] || return 0
+  [ -e $folders ] || return 0
   /usr/local/lib/relais/files state | python3 -c 'import json, sys
 state = json.load(sys.stdin)
 sys.exit(any(each["missing"] for each in state["folders"])
     or any(each["kind"] in ("stopped", "unconnected", "held") for each in state["troubles"]))' || return
-  for service in $(cut -d ' ' -f 1 /etc/relais/hand-over | sort -u); do
+  services=$(python3 -c 'import json, sys; print(*{each["service"] for each in json.load(sys.stdin)})' <$folders) ||
+    return
+  for service in $services; do
     [ "$(crm_attribute --quiet --query --lifetime reboot --name "files-complete-$service" 2>/dev/null)" = 1 ] || return
   done
 }

@@ -27,7 +27,7 @@ const unpack = (files: readonly string[], arrives: 'all' | 'the beginning' = 'al
     .join('\n')
     .replace('/var/lib/before-copy', `${root}/notes`)
     .replaceAll('/var/lib/relais', `${root}/state`)
-    .replaceAll('/etc/relais/hand-over', `${root}/hand-over`)
+    .replaceAll('/etc/relais/files', root)
     // The archive has paths below the folder, the lists have whole ones.
     .replace(
       'tar --extract --directory=/',
@@ -98,7 +98,7 @@ it('leaves alone what the machine has written itself since the last copy, and fo
   mkdirSync(path.join(root, 'notes'));
   put('own/srv/shop/page', 'own/srv/shop/old', 'own/srv/shop/uploads/picture', 'own/srv/shop/orders.db');
   put('other/srv/shop/page', 'other/srv/shop/old', 'other/srv/shop/uploads/picture', 'other/srv/shop/orders.db');
-  writeFileSync(path.join(root, 'hand-over'), `web www-data ${root}/own/srv/shop/uploads\n`);
+  writeFileSync(path.join(root, 'www-data.xml'), `  <folder id="${root}/own/srv/shop/uploads" path="">\n`);
   // The change time of a file has the precision of the kernel's clock.
   await new Promise((resolve) => setTimeout(resolve, 20));
   put('notes/copied');

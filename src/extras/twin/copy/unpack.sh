@@ -32,7 +32,9 @@ if [ -e "$since" ]; then
 fi
 # Folders that are copied all the time, or are on a volume, stay anyway.
 replicated() {
-  [ ! -e /etc/relais/hand-over ] || cut -d ' ' -f 3- /etc/relais/hand-over
+  for file in /etc/relais/files/*.xml; do
+    [ ! -e "$file" ] || sed -n 's|^ *<folder id="\(/[^"]*\)".*|\1|p' "$file" || return
+  done
   for file in /var/lib/relais-volumes/*/folders; do [ ! -e "$file" ] || cat "$file" || return; done
 }
 replicated >"$packaged" || exit

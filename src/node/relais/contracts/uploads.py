@@ -3,6 +3,17 @@
 from typing import NotRequired, TypedDict
 
 
+ReplicatedFolder = TypedDict(
+    "ReplicatedFolder",
+    {
+        "path": str,
+        "service": str,
+        "address": str,
+        "except": list[str],
+    },
+)
+
+
 class TroubleRename(TypedDict):
     bytes: str
     to: str

@@ -25,7 +25,6 @@ from relais.system.files import read_json, read_text, write_file
 from relais.system.output import log
 from relais.system.process import Failed, attempt
 
-ETC = "/etc/relais"
 BOOT_ID = "/proc/sys/kernel/random/boot_id"
 # The exit codes of replace.py if nothing was changed, and of timeout(1).
 UNTOUCHED, LATE = 3, 124

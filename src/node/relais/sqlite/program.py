@@ -18,12 +18,12 @@ import sys
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
 
+from relais.clients.replicated_folders import list_replicated
 from relais.sqlite import database, held, kept, live, search, snapshots
-from relais.sqlite import home as places
 from relais.sqlite.entries import Entries
 from relais.sqlite.home import Home
 from relais.system.addresses import is_local
-from relais.system.files import read_text, touch
+from relais.system.files import touch
 from relais.system.output import log
 
 
@@ -31,7 +31,7 @@ def main() -> None:
     verb, *words = sys.argv[1:] or [""]
     home = Home()
     if verb == "ignore":
-        listed = re.findall(r"^\S+ \S+ (.+)", read_text(f"{places.ETC}/hand-over"), re.M)
+        listed = (each["path"] for each in list_replicated())
         folders = [each for each in listed if os.path.isdir(each) and is_own(home, each)]
         search.survey(home, folders, folders)
     elif verb == "compare":

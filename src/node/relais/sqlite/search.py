@@ -8,7 +8,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator
 from contextlib import suppress
 from urllib.parse import unquote
 
-from relais.sqlite import home as places
+from relais.clients.replicated_folders import find_replicated
 from relais.sqlite import live
 from relais.sqlite.entries import share
 from relais.sqlite.home import Home
@@ -33,8 +33,7 @@ def list_mounted(folders: Iterable[str]) -> list[str]:
 
 def read_exceptions(folder: str) -> list[str]:
     """The names under `except:`."""
-    lines = (line.partition("\t") for line in read_text(f"{places.ETC}/files/except").split("\n"))
-    return [name for of, _, name in lines if of == folder and name]
+    return found["except"] if (found := find_replicated(folder)) else []
 
 
 def match_excepted(folders: Iterable[str]) -> Callable[[str], object]:

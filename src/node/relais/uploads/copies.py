@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from typing import Any, NamedTuple
 from xml.etree import ElementTree
 
+from relais.clients.replicated_folders import find_replicated
 from relais.clients.syncthing import Syncthing
 from relais.system import pacemaker, paths
 from relais.system.addresses import find_present
@@ -87,7 +88,7 @@ def list_members() -> list[str]:
 def has_visitors(folder: str) -> bool | None:
     """Returns None if the address of the folder's service is not known."""
     try:
-        return bool(find_present(_read_addresses(folder)))
+        return bool(find_present([found["address"]])) if (found := find_replicated(folder)) else None
     except OSError:
         return None
 
@@ -95,11 +96,6 @@ def has_visitors(folder: str) -> bool | None:
 def left_at(folder: str) -> float:
     """Returns when its address last left this node, or 0. Visitors may come and go between two looks."""
     try:
-        return max((os.path.getmtime(paths.address_left(each)) for each in _read_addresses(folder)), default=0)
+        return os.path.getmtime(paths.address_left(found["address"])) if (found := find_replicated(folder)) else 0
     except OSError:
         return 0
-
-
-def _read_addresses(folder: str) -> list[str]:
-    with open(f"{CONFIGURATIONS}/addresses") as file:
-        return [line.split()[0] for line in file if line.split()[1] == folder]

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from xml.etree import ElementTree
 
+from relais.clients.replicated_folders import list_replicated
 from relais.clients.syncthing import SNAPSHOTS
 from relais.system import paths
 from relais.system.addresses import is_local
@@ -71,26 +72,22 @@ class Settings:
 
 
 def read_settings(configuration: Path, state: Path) -> Settings:
-    """Reads Syncthing's configuration, and the files `addresses` and `except` next to it."""
+    """Reads Syncthing's configuration, and folders.json next to it."""
     root = ElementTree.parse(configuration).getroot()
-    addresses = {path: address for address, path in _read_pairs(configuration.with_name("addresses"), " ")}
-    exceptions = _read_pairs(configuration.with_name("except"), "\t")
+    listed = list_replicated(configuration.with_name("folders.json"))
+    addresses = {each["path"]: each["address"] for each in listed}
+    exceptions = {each["path"]: each["except"] for each in listed}
     folders = tuple(
         Folder(
             id=each.attrib["id"],
             path=Path(each.attrib["path"]),
             address=addresses.get(each.attrib["path"]),
-            excepted=_compile([pattern for path, pattern in exceptions if path == each.attrib["path"]]),
+            excepted=_compile(exceptions.get(each.attrib["path"], [])),
         )
         for each in root.findall("folder")
     )
     devices = tuple(each.attrib["id"] for each in root.findall("device"))
     return Settings(configuration, state, Path(root.findtext("gui/address", "")), folders, devices)
-
-
-def _read_pairs(file: Path, separator: str) -> list[tuple[str, str]]:
-    lines = file.read_text(encoding="utf-8").splitlines() if file.exists() else []
-    return [(first, second) for first, _, second in (line.partition(separator) for line in lines)]
 
 
 def _compile(patterns: list[str]) -> re.Pattern[str] | None:

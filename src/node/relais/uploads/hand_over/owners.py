@@ -8,13 +8,12 @@ from collections.abc import Callable, Sequence
 from contextlib import suppress
 from typing import NamedTuple
 
+from relais.clients.replicated_folders import list_replicated
 from relais.system import paths
 from relais.system.files import read_text
 from relais.system.process import Options, Process, start
 from relais.system.sqlite_files import NOTICED
 
-# Lines with a service, its address and a folder.
-LIST = "/etc/relais/hand-over"
 STATES = "/var/lib/relais-files"
 DATABASES = f"{paths.PROGRAMS}/databases"
 ON_VOLUMES = "/var/lib/relais-volumes/*/folders"
@@ -60,7 +59,7 @@ def list_owned(is_wanted: Callable[[str, str, str], bool] = lambda *_: True) -> 
     """`is_wanted` gets a service, its address and a folder."""
     on_volumes = {path for file in glob.glob(ON_VOLUMES) for path in read_text(file).split("\n")}
     found: dict[tuple[str, str, str], list[str]] = {}
-    for name, ip, folder in re.findall(r"^(\S+) (\S+) (.+)$", read_text(LIST), re.M):
+    for name, ip, folder in ((each["service"], each["address"], each["path"]) for each in list_replicated()):
         if folder not in on_volumes and is_wanted(name, ip, folder) and (user := find_owner(folder)):
             found.setdefault((name, ip, user), []).append(folder)
     return [Owned(*key, tuple(folders)) for key, folders in sorted(found.items())]
