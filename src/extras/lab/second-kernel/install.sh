@@ -17,7 +17,8 @@ if [ "$(dpkg-query --show --showformat '${db:Status-Status}\n' "$@" 2>/dev/null 
   apt-get -qq update
   apt-get -qq -o DPkg::Lock::Timeout=300 install --no-install-recommends "$@"
 fi
-python3 -m compileall -q -f "$folder"
+# By hash, so that the files are the same on each host: relais twin copies /usr/local.
+python3 -m compileall -q -f --invalidation-mode unchecked-hash "$folder"
 
 systemctl --quiet enable lab-kernel
 systemctl start lab-kernel || {
