@@ -25,6 +25,7 @@ from relais.mariadb.data_folder import (
     is_half_copied,
     list_databases,
 )
+from relais.mariadb.first_copy import take_majority
 from relais.mariadb.hand_over import hand_over
 from relais.mariadb.machine import call, clock, delete, now, save
 from relais.mariadb.own_data import replace_all, write_out_copy
@@ -65,6 +66,8 @@ def begin(*, was_killed: bool = False, is_last: bool = False) -> None:
         give_up("MariaDB did not start")
     await_ready(server, 300)
     prepare_account()
+    if not was_killed:
+        take_majority()
 
 
 def start_new_group() -> bool:

@@ -7,6 +7,7 @@ import os
 import time
 
 from relais.mariadb.cluster import ready_elsewhere
+from relais.mariadb.first_copy import share_majority
 from relais.mariadb.machine import clock, note, now, save
 from relais.mariadb.own_data import write_out_copy
 from relais.mariadb.places import HELD, MEMBER_AT, STATE, read_member_at
@@ -51,6 +52,7 @@ class Watcher:
         self.member_at = read_member_at()
         # The start of the server whose data are on the disk.
         self.written_start = ""
+        self.has_one_vote = False
         self.refuses_since: float | None = None
         self.copies_alone_since: float | None = None
 
@@ -71,6 +73,8 @@ class Watcher:
         self.donor.end_stalled_copy(status)
         if is_member or self.conversion.job.is_started:
             self.conversion.convert(status.state, self.since)
+        if status.state in IN_GROUP:
+            self.has_one_vote = self.has_one_vote or share_majority()
         if status.state == "ready":
             self.events.keep(is_on=status.scheduler == "ON")
 
