@@ -22,8 +22,9 @@ const subjects = 'subjects';
 /** A subject imports only from those before it. What an earlier one needs of a later one belongs into config/. */
 const subjectOrder = [
   ...['visitors', 'provider', 'address', 'hand-over', 'uploads', 'arbiter', 'database', 'packaged', 'updates', 'sizes'],
-  ...['sessions', 'fencing', 'program-data', 'compose', 'valkey', 'node-key', 'sqlite', 'offsite', 'setup', 'firewall'],
+  ...['sessions', 'fencing', 'program-data', 'compose', 'valkey', 'node-key', 'sqlite', 'offsite', 'setup', 'ssh'],
   ...[
+    'firewall',
     'answers',
     'current',
     'volume',

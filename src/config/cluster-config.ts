@@ -163,6 +163,8 @@ export interface ServiceConfig {
   readonly workers?: readonly WorkerConfig[];
   /** Programs find Valkey at localhost, and its data follow the address. */
   readonly valkey?: Place;
+  /** Its addresses have their own sshd, with one host key. */
+  readonly ssh?: Place;
   /** IDs of other objects in the CIB that this service replaces. */
   readonly replaces?: readonly string[];
   readonly place: Place;

@@ -211,6 +211,7 @@ const files: readonly File[] = [
         sync: ['/var/www/uploads', { folder: '/srv/data', except: ['cache'], 'keep-deleted': '30 days' }],
         database: { engine: 'mariadb', names: ['shop'], backups: { keep: 7, at: '03:15', folder: '/srv/backups' } },
         valkey: 'yes',
+        ssh: 'yes',
       },
       stack: {
         address: '192.0.2.32/24',

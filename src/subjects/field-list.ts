@@ -54,11 +54,16 @@ export const dataAndWorkFields = {
     'Valkey (Redis on Debian 12) for programs, at localhost:6379 of every node and without a password. All nodes have its data, and the one with the address accepts writes. Default: no.',
     'yes',
   ).optional(),
+  ssh: described(
+    yesOrNo(),
+    'Port 22 of the address has the same host key on all nodes, for clients of git, SFTP and rsync. Default: no.',
+    'yes',
+  ).optional(),
 };
 
 /** `sync` is not among them, because the sites and volumes of the server add to it. @param placeOf takes a path below the service */
 export const makeDataAndWork = (
-  { database, jobs, workers, valkey }: z.output<z.ZodObject<typeof dataAndWorkFields>>,
+  { database, jobs, workers, valkey, ssh }: z.output<z.ZodObject<typeof dataAndWorkFields>>,
   service: Parameters<typeof jobConfigsOf>[1],
   placeOf: (...path: readonly string[]) => Place,
 ): Pick<ServiceConfig, Exclude<keyof typeof dataAndWorkFields, 'sync' | 'database'> | 'databases'> => ({
@@ -66,4 +71,5 @@ export const makeDataAndWork = (
   jobs: jobConfigsOf(jobs, service, (job) => placeOf('jobs', job)),
   workers: workerConfigsOf(workers, service, (worker) => placeOf('workers', worker)),
   valkey: isYes(valkey) ? placeOf('valkey') : undefined,
+  ssh: isYes(ssh) ? placeOf('ssh') : undefined,
 });

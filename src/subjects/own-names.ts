@@ -4,7 +4,7 @@
 const words =
   `accept acme answers backup behind beside cache certificates conntrack current database door drill due etcd files firewall garbd gate hand-over job jobs
 lease long-names mail-certificate metrics migrate move name notify offsite outage owners packages ports priority programs rehearsal rejoin release restore rollback serving
-sessions setup sizes stack sync tunnel updates valkey visitors volume`.split(/\s+/);
+sessions setup sizes ssh stack sync tunnel updates valkey visitors volume`.split(/\s+/);
 
 /** The start of such a name. Perl, Python and `grep -E` read it the same way. */
 export const ownNamePattern = `relais(-(${words.join('|')})[-.@]|[.]conf$|--unknown~)`;

@@ -35,6 +35,7 @@ import { setup } from './setup/setup.ts';
 import { siteUsers } from './site-users/site-users.ts';
 import { sizes } from './sizes/sizes.ts';
 import { sqlite } from './sqlite/sqlite.ts';
+import { ssh } from './ssh/ssh.ts';
 import type { StatusPart } from './status-part.ts';
 import type { Subject } from './subject.ts';
 import { tls } from './tls/tls.ts';
@@ -84,6 +85,7 @@ const byName = {
   volume,
   volumeVersions,
   workers,
+  ssh,
   stacks,
   migrations,
   visitors,

@@ -5,6 +5,7 @@ import { ownedSites } from '../../config/site-accounts.ts';
 import type { Place } from '../../diagnostic/diagnostic.ts';
 import { parseIp, printIp } from '../../net/ip.ts';
 import type { Element, FileElement, Opening } from '../../plan/element.ts';
+import { sshRules } from '../ssh/rules.ts';
 import { valkeyRules } from '../valkey/of-sites.ts';
 
 export const portsUnit = 'relais-ports.service';
@@ -84,5 +85,5 @@ export const closedOnNode = (
     ...valkeyRules(config, add),
   ];
   const chain = ofSites.length === 0 ? [] : [`add chain ${table} leaving { type filter hook output priority 10; }`];
-  return elementsOf('node', [...rulesOf(openings), ...chain, ...ofSites], about);
+  return elementsOf('node', [...rulesOf(openings), ...chain, ...ofSites, ...sshRules(config, table)], about);
 };

@@ -61,6 +61,7 @@ export const probesOf: Readonly<Record<SubjectName, Probes | 'no data'>> = {
   freshness: 'no data',
   jobs: [jobs],
   workers: [worker],
+  ssh: 'no data',
   stacks: [
     miniflux,
     owners,
