@@ -28,6 +28,8 @@ export interface PackagesElement extends OnNode {
   readonly kind: 'packages';
   /** `a|b c`: package a, or b and c if the node's release does not have a. */
   readonly names: readonly string[];
+  /** Observed only: installed packages that apt would upgrade for the missing ones. */
+  readonly upgrades?: readonly string[];
   /** Observed only: an installation by relais is running there, or was interrupted. */
   readonly unfinished?: true;
 }

@@ -7,7 +7,8 @@ import { firstOf, isForEachMachine, saslPackage } from '../../facts/setup/setup.
 import type { Host } from '../../hosts/host.ts';
 import { awaitApt } from '../../plan/elements/packages.ts';
 import { StepFailed } from '../../progress/run-step.ts';
-import { installPackages, knownPackages, order, restoreHome } from './restore-program.ts';
+import { installPackages } from '../twin/copy/copy-commands.ts';
+import { knownPackages, order, restoreHome } from './restore-program.ts';
 import { runStep, type Watched } from './steps.ts';
 
 const updateLists = withTimeout(script(`(${awaitApt}) >&2; apt-get -qq update >&2 || :`), 600_000);

@@ -1,12 +1,13 @@
 /** Lets a server that is in no cluster send backups to a store. */
 
+import { script, withTimeout } from '../../command/command.ts';
 import { installPackage } from '../../command/node-package.ts';
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
 import type { Host } from '../../hosts/host.ts';
+import { installScript, installTimeoutMs } from '../../plan/elements/packages.ts';
 import { type Progress, type Report, stream } from '../../progress/progress.ts';
 import { untilFailure } from '../../progress/run-step.ts';
 import { startCommands } from '../../subjects/offsite/single-server/sender.ts';
-import { installPackages } from '../twin/copy/copy-commands.ts';
 import { stepsOn } from '../twin/steps.ts';
 import type { BackupsPlan } from './plan-backups.ts';
 
@@ -25,9 +26,8 @@ export const runStart = (
 ): Promise<readonly Diagnostic[]> =>
   untilFailure(async () => {
     const { step, run } = stepsOn(host, report, signal);
-    const origin = { file: '', line: 1, column: 1 };
-    for (const install of installPackages(host.name, packages, origin))
-      await run(`install ${packages.join(', ')}`, install);
+    if (packages.length > 0)
+      await run(`install ${packages.join(', ')}`, withTimeout(script(installScript, ...packages), installTimeoutMs));
     await run('install the modules of relais', installPackage());
     await step('write the programs that make and send backups', async () => {
       for (const { path, content, mode } of files)

@@ -1,7 +1,7 @@
 /** Finds missing Debian packages, and installs them without starting their daemons. */
 import { type Command, look, script } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
-import { shellLine } from '../../command/quote.ts';
+import { quote, shellLine } from '../../command/quote.ts';
 import { sbdUnit } from '../../facts/cluster-units.ts';
 import { dpkgLock, installLog, installMarker, installUnit, packageSub } from '../../facts/packages.ts';
 import { databaseUnits } from '../../subjects/database-engines.ts';
@@ -11,8 +11,14 @@ import type { ElementKind } from '../element-kind.ts';
 
 const body = `${packageSub}
 my $installed = sub { my (undef, $status) = $package->($_[0]); $status =~ /^(install|hold) ok installed$/ };
+my @missing;
 for my $name (@ARGV) {
-  print "$name\\n" if grep { !grep { !$installed->($_) } split / /, $_ } split /\\|/, $name;
+  if (grep { !grep { !$installed->($_) } split / /, $_ } split /\\|/, $name) { print "$name\\n" }
+  elsif ($name !~ /\\|/) { push @missing, $name }
+}
+if (@missing) {
+  open my $apt, "-|", "sh", "-c", 'LC_ALL=C apt-get --simulate --no-install-recommends install "$@" 2>/dev/null', "sh", @missing;
+  /^Inst (\\S+) \\[/ and print "upgrades $1\\n" while <$apt>;
 }
 print "unfinished\\n" if -e "${installMarker}";`;
 
@@ -23,8 +29,10 @@ export const packagesKind: ElementKind<PackagesElement> = {
   query: (desired) => look(body, ...desired.names),
   read: (answer, desired) => {
     const lines = new Set(answer.stdout.split('\n'));
+    const upgrades = [...answer.stdout.matchAll(/^upgrades (\S+)$/gm)].map(([, name = '']) => name).toSorted();
     return {
       ...desired,
+      ...(upgrades.length > 0 && { upgrades }),
       names: desired.names.filter((name) => lines.has(name)),
       ...(lines.has('unfinished') ? { unfinished: true as const } : {}),
     };
@@ -39,7 +47,9 @@ export const packagesKind: ElementKind<PackagesElement> = {
       difference: {
         node: desired.node,
         change: 'add',
-        title: cutOff ? 'packages: an installation that was cut off' : `packages: ${shown(missing)}`,
+        title: cutOff
+          ? 'packages: an installation that was cut off'
+          : `packages: ${shown(missing)}${shownUpgrades(actual?.upgrades)}`,
         origin: desired.origin,
       },
       steps: [
@@ -74,6 +84,9 @@ const restartsPhp = (missing: readonly string[], installed: readonly string[]): 
 /** Prints the newest name of packages whose names differ between releases. */
 const shown = (names: readonly string[]): string => names.map((name) => name.replace(/\|.*/, '')).join(', ');
 
+const shownUpgrades = (names: readonly string[] = []): string =>
+  names.length === 0 ? '' : `. For these, apt upgrades ${names.join(', ')}`;
+
 /**
  * Units that must not start before they are configured. Debian starts them as soon as they are unpacked, and its corosync.conf would form a cluster of one
  * node. A mask in /run prevents this: deb-systemd-invoke(1p) ignores masked units, and a reboot removes the mask. They do not start at boot either, until
@@ -89,7 +102,10 @@ const quiet = [
 ].join(' ');
 
 /** $@ are the packages. The marker tells the next apply that an installation was cut off, so that only then it repairs dpkg. */
-const inside = `marker=${installMarker} quiet="${quiet}"
+const inside = (
+  apart: 'yes' | '',
+): string => `marker=${installMarker} quiet="${quiet}" databases="${databaseUnits.join(' ')}" apart=${apart}
+empty_databases=${quote(programText(import.meta.url, './empty-databases.sh'))}
 ${programText(import.meta.url, './install-packages.sh')}`;
 
 /** unattended-upgrades takes minutes at the first boot of an image. */
@@ -146,4 +162,7 @@ wait "$waiting" || {
 export const installTimeoutMs = (lockWaitMinutes + 15) * 60_000;
 
 /** $@ are the packages. */
-export const installScript = aptScript(inside);
+export const installScript = aptScript(inside(''));
+
+/** For the packages of another machine, whose data this one has, or will get. */
+export const installApartScript = aptScript(inside('yes'));
