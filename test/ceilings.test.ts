@@ -35,7 +35,7 @@ const privateFormats = (): number => {
 };
 
 const ceilings: readonly (readonly [string, number, () => number])[] = [
-  ['lines of Perl', 3254, () => lines('src/*.pl')],
+  ['lines of Perl', 3253, () => lines('src/*.pl')],
   ['lines of Python outside of the package', 0, () => lines(...python, ':!src/node/relais')],
   ['programs of more than 300 lines', 0, () => lengths(...programs).filter((count) => count > 300).length],
   ['Python files that import subprocess', 1, () => filesWith('^ *(import|from) .*\\bsubprocess\\b', ...python)],

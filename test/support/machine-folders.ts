@@ -16,7 +16,7 @@ export const machinesForTests = () => {
   return machine.bind(undefined, top);
 };
 
-const md5 = (text: string): string => createHash('md5').update(text).digest('hex');
+export const md5 = (text: string): string => createHash('md5').update(text).digest('hex');
 
 export const packageOf = (name: string, fields = ''): string =>
   `Package: ${name}\nStatus: install ok installed\n${fields}Description: a package\n\n`;

@@ -11,9 +11,11 @@ import { printableLine } from '../../hosts/printable.ts';
 import { readOutput } from '../../hosts/read-output.ts';
 import { type Progress, type Report, stream } from '../../progress/progress.ts';
 import { StepFailed, untilFailure } from '../../progress/run-step.ts';
+import { copyAnswers } from './copy/answers.ts';
 import {
   continueCertificate,
   disableOthers,
+  emptyNewFolders,
   findPackages,
   installPackages,
   makeAccounts,
@@ -29,7 +31,7 @@ import { describeFolders, makeFolders } from './copy/empty-folders.ts';
 import { copyFirewall, exchanged } from './copy/firewall.ts';
 import { needsOfTwin, whyNoRoom } from './copy/room.ts';
 import { sizeText } from './describe-server.ts';
-import { unreplicatedSessions } from './moved-folders.ts';
+import { movedFolders, unreplicatedSessions } from './moved-folders.ts';
 import { guardOf } from './only-once.ts';
 import type { Machine } from './open-machines.ts';
 import { findOrigin, lackedOf, leftWithMachine, withoutOwn } from './own-files.ts';
@@ -93,13 +95,15 @@ const runCopy = async (
     const found = new Set(linesOf(await run('read the lists of packages', findPackages(plan.packages))));
     const missing = plan.packages.filter((name) => !found.has(name));
     if (missing.length > 0) notes.push(noSuchPackages(second, missing));
-    const origin = { file: 'relais.yaml', line: 1, column: 1 };
-    for (const install of installPackages(second.host.name, [...found].toSorted(), origin))
-      await run(`install ${found.size} packages`, install);
+    const answers = await copyAnswers(first.host, [...found], [server.machine.name, first.address]);
+    await run('copy the answers to the questions of packages', answers);
+    if (found.size > 0) await run(`install ${found.size} packages`, installPackages([...found].toSorted()));
     // Some groups came with them.
     await run('complete users and groups', makeAccounts(plan.accounts));
   }
 
+  const synced = movedFolders(server).synced.map(({ path }) => path);
+  if (synced.length > 0) await run('make room for the replicated folders', emptyNewFolders(synced));
   await step('copy configuration, programs and pages', async (line) => {
     const { bytes, stayed, replaced } = await copyFiles(copy, { ...plan, left: own.machine }, line);
     line(`${sizeText(bytes)} copied`);

@@ -1,5 +1,6 @@
 /** Decides which folders both machines keep the same all the time, and which ones are copied once. */
 import { whyNotCopied } from '../../subjects/uploads/folder-rules.ts';
+import type { User } from './look/accounts.ts';
 import type { DataFolder } from './look/data.ts';
 import { sortStacks } from './moved-stacks.ts';
 import type { RunningServer } from './server.ts';
@@ -23,7 +24,10 @@ export const movedFolders = (server: RunningServer): MovedFolders => {
     ({ path }) =>
       isNeeded(path, served) && !ofRelais.test(path) && !ofStacks.some((each) => `${path}/`.startsWith(`${each}/`)),
   );
-  const synced = outermost(folders.filter((folder) => isWrittenByProgram(folder, server)));
+  const synced = outermost([
+    ...folders.filter((folder) => isWrittenByProgram(folder, server)),
+    ...foldersOfClients(server, folders),
+  ]);
   const isIn = ({ path }: DataFolder, all: readonly DataFolder[]): boolean =>
     all.some((outer) => path === outer.path || path.startsWith(`${outer.path}/`));
   const copied = folders.filter((folder) => !isIn(folder, synced) && !folder.path.startsWith('/var/lib/'));
@@ -103,5 +107,25 @@ const isWrittenByProgram = ({ path, owner, isWritten }: DataFolder, server: Runn
   return isWritten && isProgram && !path.startsWith('/usr/') && whyNotCopied(path) === undefined;
 };
 
+/** Accounts such as `git`, into which programs log in by a key, and not people. */
+export const accountsForClients = ({ accounts }: RunningServer): readonly User[] =>
+  accounts.users.filter(
+    ({ id, login, shell, home }) =>
+      login === 'key' && id > 0 && (id < 1000 || !/\/(ba|da|z|k|mk|c|tc|fi)?sh$/.test(shell)) && isCopiable(home),
+  );
+
+const isCopiable = (path: string): boolean => /^(\/\w[\w.-]*)+$/.test(path) && whyNotCopied(path) === undefined;
+
+/** No program runs as their owner until a client comes. A home has the keys, even if it has nothing else. */
+const foldersOfClients = (server: RunningServer, needed: readonly DataFolder[]): readonly DataFolder[] =>
+  accountsForClients(server).flatMap(({ name: owner, groupId, home: path, homeMode: mode }) => {
+    const group = server.accounts.groups.find(({ id }) => id === groupId)?.name ?? owner;
+    const empty = { path, owner, group, mode, files: 0, bytes: 0, newest: '', isWritten: true };
+    const home = server.folders.folders.find((each) => each.path === path) ?? empty;
+    return [home, ...needed.filter((each) => each.owner === owner && isCopiable(each.path))];
+  });
+
 const outermost = (folders: readonly DataFolder[]): readonly DataFolder[] =>
-  folders.filter(({ path }) => !folders.some((other) => path !== other.path && path.startsWith(`${other.path}/`)));
+  [...new Map(folders.map((each) => [each.path, each])).values()].filter(
+    ({ path }) => !folders.some((other) => path !== other.path && path.startsWith(`${other.path}/`)),
+  );

@@ -37,6 +37,7 @@ export const withoutOwn = (server: RunningServer, { machine, bound }: Origin): R
       ...configuration,
       changed: configuration.changed.filter(isCopied),
       added: copied(configuration.added),
+      links: copied(configuration.links),
     },
     units: { ...units, added: copied(units.added) },
     folders: { ...folders, folders: folders.folders.filter(({ path }) => isCopied(path)) },

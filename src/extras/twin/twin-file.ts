@@ -3,23 +3,23 @@
 import { stringify } from 'yaml';
 import { splitBrainComment } from '../../config/accept.ts';
 import { isDoorWord } from '../../config/door.ts';
-import { defaultSiteLine, doorLine } from '../../config/new-file.ts';
+import { doorLine } from '../../config/new-file.ts';
 import { backupsComment, notifyLine } from '../../config/upkeep-lines.ts';
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
-import { ofSites } from '../../facts/setup/of-machine.ts';
-import { printableLine } from '../../hosts/printable.ts';
 import { databaseLine } from '../../subjects/database-engines.ts';
 import { whyNotBackedUp } from '../../subjects/offsite/offsite-schema.ts';
 import { sizeText, titles } from './describe-server.ts';
 import type { FetchedStack } from './fetch-stacks.ts';
 import type { DatabaseServer } from './look/data.ts';
 import type { PossibleJob } from './look/jobs.ts';
-import { type MovedFolders, movedFolders } from './moved-folders.ts';
+import { accountsForClients, type MovedFolders, movedFolders } from './moved-folders.ts';
 import { movedJobs } from './moved-jobs.ts';
-import { type MovedSite, type MovedSites, type MovedTls, movedSites } from './moved-sites.ts';
+import { type MovedSites, type MovedTls, movedSites } from './moved-sites.ts';
 import { becomesJob } from './only-once.ts';
 import type { RunningServer } from './server.ts';
 import { type SiteAccounts, siteAccounts } from './site-accounts.ts';
+import { siteLines } from './site-lines.ts';
+import { comment, line, plain } from './yaml-lines.ts';
 
 export interface TwinOptions {
   /** In the file's order: the running server first. */
@@ -102,6 +102,7 @@ export const twinFile = (server: RunningServer, findings: readonly Diagnostic[],
     ...(isNew ? preferLines(first, engines) : []),
     ...tlsLines(sites?.tls ?? { kind: 'none' }),
     ...databaseLines(engines, databases, stacks, arbiter),
+    ...(isDoorWord(address) ? [] : sshLines(server)),
     ...syncLines(movedFolders(server), accounts),
     ...movedJobLines(movedJobs(server)),
     ...(sites === undefined ? [] : siteLines(sites, server, confs, stacks, accounts)),
@@ -170,13 +171,6 @@ const withLogin = (address: string, { host, user, port, knownHostsFile }: TwinLo
   return more.length === 0 ? plain(address) : `{ address: ${plain(address)}, ${more.join(', ')} }`;
 };
 
-const plain = (text: string): string => stringify(text, { lineWidth: 0 }).trimEnd();
-
-const comment = (text: string): string => printableLine(text, 160);
-
-const line = (indent: number, content: string, found: string): string =>
-  `${' '.repeat(indent)}${content} # ${comment(found)}`;
-
 /** After the first site: the cluster may outlive the machine, and status would begin with the name of a dead one. */
 const clusterName = ({ machine }: RunningServer, sites: MovedSites | undefined): string =>
   [
@@ -230,6 +224,11 @@ const databaseLines = (
   return arbiter === undefined ? [`    # ${field} # needs an arbiter. ${comment(found)}`] : [line(4, field, found)];
 };
 
+const sshLines = (server: RunningServer): readonly string[] => {
+  const names = accountsForClients(server).map(({ name }) => name);
+  return names.length === 0 ? [] : [line(4, 'ssh: yes', `the clients of ${names.join(', ')} keep this host key`)];
+};
+
 const syncLines = ({ synced }: MovedFolders, accounts: SiteAccounts): readonly string[] =>
   synced.length === 0
     ? []
@@ -244,50 +243,6 @@ const syncLines = ({ synced }: MovedFolders, accounts: SiteAccounts): readonly s
           return line(6, `- ${entry}`, `of ${owner}, ${sizeText(bytes)} in ${files} files`);
         }),
       ];
-
-const siteLines = (
-  { server: kind, sites }: MovedSites,
-  server: RunningServer,
-  confs: ReadonlyMap<MovedSite, string>,
-  stacks: readonly FetchedStack[],
-  accounts: SiteAccounts,
-): readonly string[] => {
-  const version = server.web.servers.find(({ name }) => name === kind)?.version ?? '';
-  const packages = server.packages.chosen.filter((name) => ofSites.test(name));
-  return [
-    line(4, `${kind}:`, version),
-    ...(packages.length === 0
-      ? []
-      : [line(6, `packages: [${packages.map(plain).join(', ')}]`, 'installed by somebody')]),
-    '      sites:',
-    ...sites.flatMap((site) => [
-      `        ${plain(site.name)}:`,
-      line(10, `conf: ${plain(`./${confs.get(site)}`)}`, `from ${site.files.join(', ')}`),
-      ...(accounts.has(site.name)
-        ? [line(10, 'php: yes', 'it gets its own account and php-fpm, in place of www-data')]
-        : []),
-      ...(site === sites[0] && sites.length > 1 ? [`          ${defaultSiteLine}`] : []),
-      ...(site.aliases.length === 0 ? [] : [`          aliases: [${site.aliases.map(plain).join(', ')}]`]),
-      ...replacesLines(site),
-      ...stacks.filter((each) => each.site === site.name).flatMap(stackLines),
-    ]),
-  ];
-};
-
-const stackLines = ({ name, project, port, folder, lines }: FetchedStack): readonly string[] => [
-  ...lines.own.map((each) => `          ${each}`),
-  `            name: ${plain(name)}`,
-  line(12, `published: ${port}`, 'conf sends the visitors there'),
-  line(12, `replaces: ${plain(project)}`, `from ${folder}. Docker runs it until: relais adopt ${name}`),
-];
-
-/** relais disables Debian's default site of nginx in any case. */
-const replacesLines = ({ files }: MovedSite): readonly string[] => {
-  const replaced = files.filter((file) => file !== '/etc/nginx/sites-enabled/default');
-  return replaced.length === 0
-    ? []
-    : [line(10, `replaces: [${replaced.map(plain).join(', ')}]`, 'so that nothing answers twice')];
-};
 
 /** A copy gives these jobs a condition: see copy/cron-guard.ts. */
 export const isSettled = (code: string): boolean => code === 'twin/cron-job' || code === 'twin/timer';

@@ -38,7 +38,7 @@ export const ofNode = inEtc([
   ...ownFiles,
   'alternatives|rc\\w\\.d|systemd/system/[^/]+\\.(wants|requires)|systemd/system/(dbus-.*|sshd|syslog|chronyd|redis|valkey|mysqld?)\\.service',
   '\\.etckeeper|\\.gitignore|hostid|machine-info|crypttab|zfs|multipath.*|smartd\\.conf|sudoers|sudoers\\.d/.*cloud.*|apt|credstore.*',
-  'wireguard|openvpn|tailscale|ipsec.*|krb5\\.keytab|chrony/chrony\\.keys|exim4/update-exim4\\.conf\\.conf|dbconfig-common',
+  'wireguard|openvpn|tailscale|ipsec.*|krb5\\.keytab|chrony/chrony\\.keys|exim4/update-exim4\\.conf\\.conf',
   'ssl/(certs|private)/ssl-cert-snakeoil.*|ssl/certs/(ca-certificates\\.crt|java)|default/(ufw|sbd|pacemaker|corosync.*)|.*(~|\\.swp|\\.bak|\\.orig)',
 ]);
 

@@ -1,7 +1,7 @@
 /** The program `setup` on two folders that stand for machines, and what one of them lacks. */
 import { chmodSync, utimesSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { debian, type Machine, machinesForTests, packageOf } from '../../../test/support/machine-folders.ts';
+import { debian, type Machine, machinesForTests, md5, packageOf } from '../../../test/support/machine-folders.ts';
 import { hasPython } from '../../../test/support/python.ts';
 import { lackedBy, readSetup } from './setup.ts';
 
@@ -35,6 +35,20 @@ describe.skipIf(!hasPython)('a spare', () => {
       ...['/etc/localtime', '/etc/php/php.ini', '/etc/town/db.php differs', '/var/spool/cron/crontabs/root', 'ufw'],
     ]);
     expect(lacks(spare, serving, ['/var/www', '/home', 'p*', '/etc/*', '/var/spool/cron', 'firewall'])).toEqual([]);
+  });
+
+  it('lacks what a package has generated from other answers, but not what ucf has copied from another version', () => {
+    const withUcf = (shipped: string, generated: string) => ({
+      ...{ '/etc/php/fpm.ini': shipped, '/etc/wiki/apache.conf': generated },
+      '/var/lib/dpkg/info/php.md5sums': `${md5(shipped)}  usr/lib/php/php.ini-production\n`,
+      '/var/lib/ucf/hashfile': `${md5(shipped)}  /etc/php/fpm.ini\n${md5(generated)}  /etc/wiki/apache.conf\n`,
+    });
+    const serving = machine(withUcf('8.4.1', 'Allow from all'));
+    expect(lacks(machine(withUcf('8.4.2', 'Allow from localhost')), serving)).toEqual([
+      '/etc/wiki/apache.conf differs',
+    ]);
+    const copied = machine({ ...withUcf('8.4.2', 'Allow from localhost'), '/etc/wiki/apache.conf': 'Allow from all' });
+    expect([lacks(copied, serving), lacks(serving, copied)]).toEqual([[], []]);
   });
 
   it('lacks nothing that each machine has for itself, or that something else copies', () => {

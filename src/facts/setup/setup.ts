@@ -1,5 +1,6 @@
 /** The setup of a node beyond relais.yaml, and the parts of it that another node lacks. src/node/relais/setup/ finds it. */
 
+import { posix } from 'node:path';
 import * as z from 'zod';
 import { type Command, command, script, withStdin, withTimeout } from '../../command/command.ts';
 import { sentProgram } from '../../command/node-package.ts';
@@ -13,7 +14,7 @@ import {
 import { visible } from '../../diagnostic/text-width.ts';
 import { defineFact } from '../fact.ts';
 import { parsed } from '../json-answer.ts';
-import { ofHardware, ofNetwork, ofNode, usualPackages } from './of-machine.ts';
+import { isSwitch, ofHardware, ofNetwork, ofNode, usualPackages } from './of-machine.ts';
 import { type OriginQuestion, originInput, originText } from './origin.ts';
 
 export const setupProgram = '/usr/local/lib/relais/setup';
@@ -84,6 +85,12 @@ export const isBound = (name: string, ...setups: readonly Setup[]): boolean =>
 /** Jobs and the times in a database follow the time zone, whoever has chosen it. */
 export const isUnused = ({ name, kind }: Lack, { origin }: Setup): boolean =>
   kind !== 'firewall' && name !== '/etc/localtime' && name !== saslPackage && (origin?.image.includes(name) ?? false);
+
+/** Whether somebody has changed a setting on `one` after `other` got its version of it, or last changed its links of that kind. */
+export const isNewerOn = (one: Setup, other: Setup, name: string): boolean => {
+  const rival = name in other.own ? name : isSwitch(name) ? posix.dirname(name) : '';
+  return (one.changedAt?.[name] ?? 0) > (other.changedAt?.[rival] ?? Number.POSITIVE_INFINITY);
+};
 
 /** Apart from those that came with the image of either machine. */
 const hasOtherPrograms = (target: Setup, source: Setup, folder: string): boolean => {

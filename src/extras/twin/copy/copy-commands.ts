@@ -2,8 +2,7 @@
 
 import { type Command, script, withStdin, withTimeout } from '../../../command/command.ts';
 import { programText } from '../../../command/program-text.ts';
-import type { Place } from '../../../diagnostic/diagnostic.ts';
-import { awaitApt, packagesKind } from '../../../plan/elements/packages.ts';
+import { awaitApt, installApartScript, installTimeoutMs } from '../../../plan/elements/packages.ts';
 import type { MovedSites } from '../moved-sites.ts';
 import { removeConditions } from './cron-guard.ts';
 
@@ -54,10 +53,22 @@ export const findPackages = (names: readonly string[]): Command =>
     10 * minutesMs,
   );
 
-/** As an apply installs them: servers do not start before their configuration is there. */
-export const installPackages = (node: string, names: readonly string[], origin: Place): readonly Command[] =>
-  (packagesKind.change({ kind: 'packages', node, names, origin }, undefined)?.steps ?? []).flatMap(({ action }) =>
-    action.kind === 'run' ? action.commands : [],
+/** No server starts before its configuration is there, and no script of a package reaches a real database. */
+export const installPackages = (names: readonly string[]): Command =>
+  withTimeout(script(installApartScript, ...names), installTimeoutMs);
+
+/**
+ * Packages put their first pages and passwords into their folders for data. These are newer than the real ones, and would win when the first apply
+ * merges the folders. It deletes only what has come since `rememberSecond`, and nothing after the first copy is complete.
+ */
+export const emptyNewFolders = (folders: readonly string[]): Command =>
+  script(
+    `cd /var/lib/before-copy && [ ! -e first-copied ] && [ ! -e /var/lib/pacemaker/cib/cib.xml ] || exit 0
+for folder; do
+  [ ! -d "$folder" ] || [ "$(stat -c %W "$folder")" -le "$(stat -c %Y complete)" ] ||
+    find "$folder" -xdev -mindepth 1 -delete || exit
+done`,
+    ...folders,
   );
 
 const mailCertificate = programText(import.meta.url, './mail-certificate.sh');

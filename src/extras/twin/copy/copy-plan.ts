@@ -1,7 +1,7 @@
 /** Decides what the second machine gets from a running server: accounts, packages, configuration, programs and pages. */
 
 import { accountComment } from '../../../config/site-names.ts';
-import { isSwitch, ofRelaisInEtc } from '../../../facts/setup/of-machine.ts';
+import { isSwitch, ofMachine, ofNode, ofRelaisInEtc } from '../../../facts/setup/of-machine.ts';
 import { isForEachMachine } from '../../../facts/setup/setup.ts';
 import { foldersOfStacks, movedFolders, sessionFolders, workFolders } from '../moved-folders.ts';
 import { type MovedSites, movedSites } from '../moved-sites.ts';
@@ -40,6 +40,7 @@ export const copyPlan = (running: RunningServer, second: RunningServer, service:
   const keepsCertificates = server.certificates.some(({ file }) => file.startsWith('/etc/letsencrypt/'));
   const paths = [
     ...[...ownFiles(server), ...links(server), ...folders.copied.map(({ path }) => path)],
+    ...keysOfAccounts(server, second),
     ...(keepsCertificates ? ['/etc/letsencrypt'] : []),
     ...server.web.sites.flatMap(({ text }) => certificateFiles(text)),
     ...server.packages.foreignSources.map(({ file }) => file),
@@ -107,15 +108,19 @@ const certificateFiles = (conf: string): readonly string[] =>
 /** Paths travel as lines. */
 const isPlain = (path: string): boolean => /^\/[^\p{Cc}\uFFFD]+$/u.test(path) && !path.includes('/../');
 
-/** Enabled modules, sites and settings. Units are enabled by systemctl. */
+/** Who can log in to the second machine already keeps the keys there. */
+const keysOfAccounts = ({ accounts }: RunningServer, second: RunningServer): readonly string[] => {
+  const hasKey = new Set(second.accounts.users.flatMap(({ name, login }) => (login === 'key' ? name : [])));
+  return accounts.users.flatMap(({ name, login, home }) =>
+    login === 'key' && home.startsWith('/home/') && !hasKey.has(name) ? `${home}/.ssh` : [],
+  );
+};
+
+/** Such as enabled modules and sites. Units are enabled by systemctl. */
 const links = ({ configuration }: RunningServer): readonly string[] =>
   configuration.links
     .map(({ file }) => file)
-    .filter(
-      (file) =>
-        /^\/etc\/(apache2|nginx|php|lighttpd|haproxy|wordpress|postfix|dovecot)\//.test(file) &&
-        !ofRelaisInEtc.test(file),
-    );
+    .filter((file) => !file.startsWith('/etc/systemd/') && !ofNode.test(file) && !ofMachine.test(file));
 
 const isName = (name: string): boolean => /^[A-Za-z_][\w.-]*\$?$/.test(name);
 

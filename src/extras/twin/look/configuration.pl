@@ -2,16 +2,16 @@
 my (%sum, %package);
 for (split /\n\n+/, text_of('/var/lib/dpkg/status', 1 << 26)) {
     my ($name) = /^Package: (\S+)/m;
-    next unless / installed$/m && /^Conffiles:\n((?: .*\n?)+)/m;
-    my $files = $1;
-    while ($files =~ /^ (\/etc\/.+?) ([0-9a-f]{32})( obsolete| remove-on-upgrade)?$/mg) {
-        ($sum{$1}, $package{$1}) = ($2, $name);
-    }
+    next unless / installed$/m and my ($files) = /^Conffiles:\n((?: .*\n?)+)/m;
+    ($sum{$1}, $package{$1}) = ($2, $name)
+        while $files =~ /^ (\/etc\/.+?) ([0-9a-f]{32})( obsolete| remove-on-upgrade)?$/mg;
 }
 
-# ucf(1) notes the sum of a file as the package would have it.
-my $sums = text_of('/var/lib/ucf/hashfile');
-while ($sums =~ /^([0-9a-f]{32})  (\/etc\/.+)$/mg) { $sum{$2} = $1 }
+# ucf(1) notes the sum of a file. If no package has one with that sum, a script has made it from somebody's answers.
+my %noted = text_of('/var/lib/ucf/hashfile') =~ /^(?=.{34}(\/etc\/.+))([0-9a-f]{32})/mg;
+my %is_shipped = map { ($_ => 0) } values %noted;
+for (glob '/var/lib/dpkg/info/*.md5sums') { exists $is_shipped{$_} and $is_shipped{$_} = 1 for text_of($_) =~ /^\w+/mg }
+$sum{$_} = $noted{$_} for grep { $is_shipped{ $noted{$_} } } keys %noted;
 my @there = grep { -f } sort keys %sum;
 while (my @some = splice @there, 0, 500) {
     for (lines_of('md5sum', '--', @some)) {

@@ -4,12 +4,12 @@ import hashlib
 import os
 import re
 import stat
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
 from relais.contracts.setup import Etc, Machine, Origin
 from relais.setup.machine import ROOT, matching, read, text_of
 from relais.setup.marks import CRONTABS, MAIN_CF, OF_RELAY, digest, files_in
-from relais.setup.walk import Entries, Walk
+from relais.setup.walk import Walk
 from relais.system.paths import PROGRAMS
 
 ORIGIN = f"{PROGRAMS}/origin"
@@ -22,23 +22,37 @@ def packaged_files() -> set[str]:
     return {os.fsdecode(path) for each in lists for path in in_compared.findall(read(each))}
 
 
-def packages_and_settings(walk: Walk, entries: Entries) -> Etc:
+def sums_of_ucf() -> tuple[dict[str, str], dict[str, str]]:
+    """Those of files that it has copied from a package, and of those that a script has made from the admin's answers."""
+    sums = {path: md5 for md5, path in re.findall(r"^(\w{32})  (.+)", text_of("/var/lib/ucf/hashfile"), re.M)}
+    generated = dict(sums)
+    for each in matching("/var/lib/dpkg/info/*.md5sums") if sums else ():
+        shipped = {line[:32] for line in text_of(each).splitlines()}
+        generated = {path: md5 for path, md5 in generated.items() if md5 not in shipped}
+    return {path: md5 for path, md5 in sums.items() if path not in generated}, generated
+
+
+def packages_and_settings(walk: Walk, entries: Sequence[tuple[str, os.stat_result]]) -> Etc:
     status = [each for each in text_of("/var/lib/dpkg/status").split("\n\n") if " ok installed\n" in each]
     installed = {name for each in status for name in re.findall(r"^Package: (\S+)", each, re.M)}
     states = text_of("/var/lib/apt/extended_states")
     automatic = set(re.findall(r"^Package: (\S+)\n(?:.+\n)*?Auto-Installed: 1", states, re.M))
     sums = dict(re.findall(r"^ (/etc/.+?) ([0-9a-f]{32})\b", "\n".join(status), re.M))
-    sums.update((path, md5) for md5, path in re.findall(r"^(\w{32})  (.+)", text_of("/var/lib/ucf/hashfile"), re.M))
+    copied, generated = sums_of_ucf()
+    sums.update(copied)
     of_packages, own, packaged = packaged_files(), {}, []
+    times = {path: int(found.st_mtime) for path, found in entries}
+    changed_at = {path: at for path, at in times.items() if re.search(r"-enabled$|/php/.*/conf\.d$", path)}
     for path, mark, content in files_in(entries):
         if path.startswith("/etc/systemd/") and SETS_UP_NETWORK.search(content):
             continue
         if path == MAIN_CF and not dict(OF_RELAY.findall(content)).get(b"relayhost"):
             continue
-        if hashlib.md5(content).hexdigest() == sums[path] if path in sums else path in of_packages:
+        md5 = hashlib.md5(content).hexdigest()
+        if md5 == sums[path] if path in sums else path in of_packages:
             packaged.append(mark)
         else:
-            own[path] = mark
+            own[path], changed_at[path] = mark, 0 if generated.get(path) == md5 else times[path]
     record = ask_origin(walk, own)
     origin = read_origin(os.fsdecode(record))
     addresses = re.compile(rb"\b(%b)\b" % b"|".join(map(re.escape, re.findall(rb"^address\t(.+)", record, re.M))))
@@ -46,6 +60,7 @@ def packages_and_settings(walk: Walk, entries: Entries) -> Etc:
         "installed": sorted(installed),
         "chosen": sorted(installed - automatic),
         "own": own,
+        "changedAt": changed_at,
         "packaged": packaged,
         "origin": origin,
         "adapted": {path: digest([addresses.sub(b"", read(path))]) for path in origin["bound"]},
