@@ -25,7 +25,7 @@ const check = (source: Files, target: Files, only: readonly string[] = []) => {
     lacks: ['/srv/bills', '/srv/shop', '/opt/app'].map((name) => ({ kind: 'folder' as const, name, differs: true })),
     copied: Object.keys(source),
     removed: Object.keys(target).filter((path) => !(path in source)),
-    ...{ emptied: [], acls: [], bound: [] },
+    ...{ emptied: [], acls: [], bound: [], newer: [] },
   };
   return checkFiles(plan, states(source), states(target), { also: ['/srv'], served: ['/srv/shop/public'], only });
 };

@@ -52,6 +52,7 @@ export const inConflict = ({ target: { name } }: Pair, names: readonly string[])
 export const filesLeft = (pair: Pair, plan: CheckedPlan): readonly Diagnostic[] => [
   ...emptiedOnSource(pair, plan),
   ...leftWithMachine(pair.source.name, pair.target.name, { machine: [], bound: plan.bound }),
+  ...(plan.newer.length === 0 ? [] : [newerOnTarget(pair, plan.newer)]),
   ...(plan.open.length === 0 ? [] : [inUse(pair, plan.open)]),
   ...(plan.data.length === 0 ? [] : [dataOnTarget(pair, plan.data)]),
 ];
@@ -63,10 +64,21 @@ const inUse = ({ target, config }: Pair, files: readonly string[]): Diagnostic =
     remedy: `Put their folder under sync: in ${config.file}. Or stop the program on both nodes, and type: relais level${fileWord(config.file)}`,
   });
 
+const levelFrom = ({ file }: ClusterConfig, { name }: NodeConfig, files: readonly string[]): string =>
+  [
+    `relais level${fileWord(file)} --from ${name}`,
+    ...files.slice(0, 10).map((each) => `--only ${quote(visible(each))}`),
+  ].join(' ');
+
+const newerOnTarget = ({ source, target, config }: Pair, files: readonly string[]): Diagnostic =>
+  warning('level/newer', {
+    host: target.name,
+    message: `${target.name} keeps these settings, which are newer than those of ${source.name}: ${firstOf(files, 10)}.`,
+    remedy: `To copy them to ${source.name}: ${levelFrom(config, target, files)}\nTo set them aside: ${levelFrom(config, source, files)}`,
+  });
+
 const dataOnTarget = ({ source, target, config }: Pair, files: readonly string[]): Diagnostic => {
-  const only = files.slice(0, 10).map((file) => `--only ${quote(visible(file))}`);
-  const level = ({ name }: NodeConfig): string =>
-    `relais level${fileWord(config.file)} --from ${name} ${only.join(' ')}`;
+  const level = (from: NodeConfig): string => levelFrom(config, from, files);
   return warning('level/data', {
     host: target.name,
     message: `${target.name} keeps these files under also:, which are older or missing on ${source.name}: ${firstOf(files, 10)}.`,

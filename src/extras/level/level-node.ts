@@ -14,7 +14,7 @@ import {
   setupDetails,
 } from '../../facts/setup/setup.ts';
 import { StepFailed } from '../../progress/run-step.ts';
-import { rememberSecond, settleSecond } from '../twin/copy/copy-commands.ts';
+import { emptyNewFolders, rememberSecond, settleSecond } from '../twin/copy/copy-commands.ts';
 import { timedServices, withoutNetwork } from '../twin/copy/copy-plan.ts';
 import { guardFile } from '../twin/copy/cron-guard.ts';
 import { makePoolFolders } from '../twin/copy/empty-folders.ts';
@@ -43,7 +43,7 @@ export interface Compared extends CheckedPlan {
 }
 
 /** @throws StepFailed */
-export const compareSetups = async (work: Levelling, server: RunningServer): Promise<Compared> => {
+export const compareSetups = async (work: Levelling, server: RunningServer, before?: Compared): Promise<Compared> => {
   const { config, only, isNew, report, signal } = work;
   const exempt = { ...exemptOf(config), wanted: only };
   const title = 'read packages, settings and pages';
@@ -55,7 +55,7 @@ export const compareSetups = async (work: Levelling, server: RunningServer): Pro
       return found;
     });
   const [source, target] = await Promise.all([look(work.source), look(work.target)]);
-  const whole = levelPlan(source, target, { mayDiffer: exempt.mayDiffer, only, isNew });
+  const whole = levelPlan(source, target, { mayDiffer: exempt.mayDiffer, only, isNew, edited: before?.newer });
   const filesOn = ({ host }: OpenNode) => lookAtFiles(host, [...whole.copied, ...whole.removed], signal);
   // A new machine has written no data.
   const wish = { also: isNew ? [] : (config.backups?.also ?? []), served: foldersOfSites(server), only };
@@ -106,7 +106,7 @@ export const levelMember = async (
     );
   }
   // Packages bring files, and the admin may have taken long to answer.
-  const now = await compareSetups(work, server);
+  const now = await compareSetups(work, server, packages.length > 0 ? shown : undefined);
   const left = await bringFiles(
     work,
     server,
@@ -155,6 +155,8 @@ export const levelNewNode = async (work: Levelling): Promise<readonly Diagnostic
       !there.has(name) && !isForEachMachine(name) && !isNamedIn(config.mayDiffer ?? [], { kind: 'package', name }),
   );
   const notes = await bringPackages(work, server, packages, steps);
+  const synced = config.services.flatMap(({ sync = [] }) => sync);
+  if (synced.length > 0) await steps.run('make room for the replicated folders', emptyNewFolders(synced));
   const now = await compareSetups(work, server);
   const hasCertificates = bare.certificates.some(({ file }) => file.startsWith('/etc/letsencrypt/'));
   const whole = forNewNodes

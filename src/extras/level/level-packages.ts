@@ -1,6 +1,7 @@
 /** Installs the packages and accounts of another node. */
 import { script, withTimeout } from '../../command/command.ts';
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
+import { copyAnswers } from '../twin/copy/answers.ts';
 import { findPackages, installPackages, makeAccounts } from '../twin/copy/copy-commands.ts';
 import { accountLines } from '../twin/copy/copy-plan.ts';
 import { keyFolders } from '../twin/copy-server.ts';
@@ -44,8 +45,11 @@ export const bringPackages = async (
   const offered = names.filter((name) => found.has(name));
   const conflicts = isNew ? [] : (await run('look for conflicts', findConflicts(offered))).split('\n').filter(Boolean);
   const known = offered.filter((name) => !conflicts.includes(name));
-  for (const install of known.length === 0 ? [] : installPackages(target.name, known, config.place))
-    await run(known.length > 3 ? `install ${known.length} packages` : `install ${known.join(', ')}`, install);
+  if (known.length > 0) {
+    const answers = await copyAnswers(source.host, known, [server.machine.name, source.address]);
+    await run('copy the answers to the questions of packages', answers);
+    await run(`install ${known.length > 3 ? `${known.length} packages` : known.join(', ')}`, installPackages(known));
+  }
   const automatic = new Set((await source.host.run(script('apt-mark showauto'), { signal })).stdout.split('\n'));
   await target.host.run(markAutomatic(known.filter((name) => automatic.has(name))), { signal });
   // Some groups came with the packages.

@@ -2,7 +2,15 @@
 import { posix } from 'node:path';
 import { isSwitch } from '../../facts/setup/of-machine.ts';
 import { isAmong } from '../../facts/setup/origin.ts';
-import { isBound, isNamedIn, isUnused, type Lack, lackedBy, type SetupDetails } from '../../facts/setup/setup.ts';
+import {
+  isBound,
+  isNamedIn,
+  isNewerOn,
+  isUnused,
+  type Lack,
+  lackedBy,
+  type SetupDetails,
+} from '../../facts/setup/setup.ts';
 
 export interface LevelWish {
   readonly mayDiffer: readonly string[];
@@ -10,6 +18,8 @@ export interface LevelWish {
   readonly only: readonly string[];
   /** The target is not in the cluster yet. */
   readonly isNew?: boolean;
+  /** The `newer` of a plan from before packages were installed. What these have written since is nobody's edit. */
+  readonly edited?: readonly string[] | undefined;
 }
 
 export interface LevelPlan {
@@ -25,6 +35,8 @@ export interface LevelPlan {
   readonly acls: readonly string[];
   /** Files that differ and stay so, because they bind to the address of one node. */
   readonly bound: readonly string[];
+  /** Settings that stay, because the target's are newer. */
+  readonly newer: readonly string[];
 }
 
 const foldersAbove = (path: string): readonly string[] =>
@@ -33,7 +45,7 @@ const foldersAbove = (path: string): readonly string[] =>
 export const levelPlan = (
   source: SetupDetails,
   target: SetupDetails,
-  { mayDiffer, only, isNew }: LevelWish,
+  { mayDiffer, only, isNew, edited }: LevelWish,
 ): LevelPlan => {
   const skipped = new Set([...source.skipped, ...target.skipped, ...(source.origin?.machine ?? [])]);
   const isAsked = (lack: Pick<Lack, 'kind' | 'name'>): boolean =>
@@ -44,7 +56,11 @@ export const levelPlan = (
     .filter((lack) => isNew || !isUnused(lack, source))
     .filter((lack) => (lack.kind === 'setting' ? isWanted(lack.name) : isAsked(lack)));
   const bound = all.flatMap(({ name }) => (isBound(name, source, target) ? name : []));
-  const lacks = all.filter(({ name }) => !bound.includes(name));
+  const disabled = Object.keys(target.own).filter((path) => isSwitch(path) && !(path in source.own) && isWanted(path));
+  const newer = [...all.map(({ name }) => name), ...disabled].filter(
+    (name) => !isNew && !only.includes(name) && isNewerOn(target, source, name) && (edited?.includes(name) ?? true),
+  );
+  const lacks = all.filter(({ name }) => !bound.includes(name) && !newer.includes(name));
   const hasOtherAcl = (path: string): boolean => source.acls?.[path] !== target.acls?.[path] && isWanted(path);
   const otherAcls = Object.keys({ ...source.acls, ...target.acls }).filter(hasOtherAcl);
   const folders = Object.entries(source.files).map(([name, marks]) => ({
@@ -64,7 +80,7 @@ export const levelPlan = (
       ...changed.flatMap(({ copied }) => copied),
     ],
     removed: [
-      ...Object.keys(target.own).filter((path) => isSwitch(path) && !(path in source.own) && isWanted(path)),
+      ...disabled.filter((path) => !newer.includes(path)),
       ...changed.flatMap(({ removed }) => removed),
       // Its ACL would stay a difference.
       ...changed.flatMap(({ acls, lack: { name } }) =>
@@ -76,6 +92,7 @@ export const levelPlan = (
       acls.filter((path) => [source, target].every(({ files }) => (files[name]?.[path] ?? 'folder') === 'folder')),
     ),
     bound,
+    newer,
   };
 };
 

@@ -45,7 +45,19 @@ describe('the plan', () => {
     ['a disk in it', site('a=1', 'disk/'), '/srv/site/disk'],
   ])('removes nothing where %s is empty on the source', (_, source, emptied) => {
     const plan = levelPlan(setup(source), setup(site('a=1', 'disk/', 'disk/2026/', 'disk/2026/b=1')), all);
-    expect(plan).toEqual({ lacks: [], copied: [], removed: [], emptied: [emptied], acls: [], bound: [] });
+    expect(plan).toEqual({ lacks: [], copied: [], removed: [], emptied: [emptied], acls: [], bound: [], newer: [] });
+  });
+
+  it('replaces no newer edit, and disables no newer module, unless it is named', () => {
+    const [file, links] = ['/etc/wiki/local.php', '/etc/php/8.4/fpm/conf.d'];
+    const [added, disabled] = [`${links}/20-mbstring.ini`, `${links}/20-ftp.ini`];
+    const source = setup({ own: { [file]: '1' }, changedAt: { [file]: 100, [links]: 100 } });
+    const changedAt = { [file]: 200, [added]: 200, [disabled]: 50 };
+    const target = setup({ own: { [file]: '2', [added]: '3', [disabled]: '4' }, changedAt });
+    expect(levelPlan(source, target, all)).toMatchObject({ copied: [], removed: [disabled], newer: [file, added] });
+    expect(levelPlan(source, target, { ...all, only: [file] })).toMatchObject({ copied: [file], newer: [] });
+    expect(levelPlan(source, target, { ...all, isNew: true })).toMatchObject({ copied: [file], newer: [] });
+    expect(levelPlan(source, target, { ...all, edited: [added] })).toMatchObject({ copied: [file], newer: [added] });
   });
 
   it('leaves a folder alone that is a database or is copied on either node', () => {
@@ -94,6 +106,7 @@ describe('the plan', () => {
       emptied: [],
       acls: [],
       bound: [],
+      newer: [],
     });
   });
 });

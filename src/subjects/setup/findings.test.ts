@@ -37,12 +37,22 @@ describe('a difference', () => {
     );
   });
 
+  it('leads from the newer edit to the older one, with both dates', () => {
+    const edited = (mark: string, at: number) => ({ own: { '/etc/wiki': mark }, changedAt: { '/etc/wiki': at } });
+    const [{ code, remedy } = { remedy: '' }, ...more] = found(byHand, edited('1', 60), edited('2', 7200));
+    expect([code, more]).toEqual(['status/newer-on-spare', []]);
+    expect(remedy.split('\n').slice(0, 2)).toEqual([
+      '/etc/wiki is of 1970-01-01 02:00 UTC on two, and of 1970-01-01 00:01 UTC on one. To compare: diff <(ssh 192.0.2.2 sudo cat /etc/wiki) <(ssh 192.0.2.1 sudo cat /etc/wiki)',
+      'To use the newer version on both: relais level --from two --only /etc/wiki',
+    ]);
+  });
+
   it('has a command for each direction, and a line for relais.yaml that ends it', () => {
     const [serving, spare] = [{ own: { '/etc/town/a b': '1' } }, { own: { '/etc/town/a b': '2', '/etc/new': '3' } }];
     const remedies = found(byHand, serving, spare).flatMap(({ remedy }) => remedy.split('\n'));
     expect(remedies).toEqual([
       'To copy it from one: relais level --from one',
-      "If two has the right version: relais level --from two --only '/etc/town/a b'",
+      expect.stringMatching(/^\/etc\/town\/a b\. To compare: diff <\(ssh 192.0.2.1 sudo cat /),
       'If the nodes should differ in this, add to relais.yaml, and apply: mayDiffer: [/etc/town/a*]',
       'If it is not needed, undo it on two.',
       'To copy it from two: relais level --from two --only /etc/new',

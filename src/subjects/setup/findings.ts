@@ -7,6 +7,7 @@ import { isSwitch, ofSites } from '../../facts/setup/of-machine.ts';
 import {
   firstOf,
   isBound,
+  isNewerOn,
   isUnused,
   type Lack,
   lackedBy,
@@ -52,7 +53,8 @@ export const compareNodes = (config: ClusterConfig, serving: Seen, spare: Seen):
   const ofServing = missedBy(spare, serving);
   const ofSpare = missedBy(serving, spare).filter(({ name }) => !ofServing.some((each) => each.name === name));
   const bound = [...ofServing, ...ofSpare].filter(({ name }) => isBound(name, serving.setup, spare.setup));
-  const lacking = ofServing.filter((lack) => !bound.includes(lack));
+  const newer = ofServing.filter((lack) => !bound.includes(lack) && isNewerOn(spare.setup, serving.setup, lack.name));
+  const lacking = ofServing.filter((lack) => !bound.includes(lack) && !newer.includes(lack));
   const surplus = ofSpare.filter((lack) => !bound.includes(lack));
   // The nodes of a new cluster may come with two time zones, which nobody has chosen.
   const isOfImages = ({ kind, name }: Lack): boolean =>
@@ -72,7 +74,7 @@ export const compareNodes = (config: ClusterConfig, serving: Seen, spare: Seen):
           message: `${message} ${lacksText(lacks, 6)}.`,
           remedy: [...remedies, onPurpose(lacks)].join('\n'),
         });
-  const changed = lacking.filter(({ differs }) => differs).slice(0, 3);
+  const changed = lacking.filter(({ differs, kind }) => differs && kind === 'setting').slice(0, 3);
   return [
     report(
       'status/spare-differs',
@@ -80,11 +82,16 @@ export const compareNodes = (config: ClusterConfig, serving: Seen, spare: Seen):
       `${spare.node} lacks what ${serving.node} has, or has another version or other permissions:`,
       [
         `To copy it from ${serving.node}: ${level(serving, [])}`,
-        ...(changed.length === 0 ? [] : [`If ${spare.node} has the right version: ${level(spare, changed)}`]),
+        ...changed.map(({ name }) => describeVersions(config, name, [serving, spare])),
       ],
     ),
+    report('status/newer-on-spare', newer, `${spare.node} has newer settings than ${serving.node}, which serves:`, [
+      ...newer.slice(0, 3).map(({ name }) => describeVersions(config, name, [spare, serving])),
+      `To use the newer version on both: ${level(spare, newer)}`,
+      `If it is a mistake, set it aside: ${level(serving, newer)}`,
+    ]),
     report('status/only-on-spare', surplus, `${serving.node} lacks what was added or changed on ${spare.node}:`, [
-      surplus.every(({ name }) => isSwitch(name))
+      surplus.every(({ name }) => isSwitch(name) && !isNewerOn(spare.setup, serving.setup, name))
         ? `To disable it on ${spare.node}, too: ${level(serving, [])}`
         : `If it is not needed, undo it on ${spare.node}.`,
       `To copy it from ${spare.node}: ${level(spare, surplus.length > 6 ? [] : surplus)}`,
@@ -96,6 +103,19 @@ export const compareNodes = (config: ClusterConfig, serving: Seen, spare: Seen):
       ['relais level does not copy them. Write them on each node, with its own address.'],
     ),
   ].flat();
+};
+
+/** The files may have passwords, so the admin gets a command in place of their lines. */
+const describeVersions = (config: ClusterConfig, path: string, both: readonly Seen[]): string => {
+  const dates = both.flatMap(({ node, setup }) => {
+    const at = setup.changedAt?.[path];
+    return at ? `${new Date(at * 1000).toISOString().slice(0, 16).replace('T', ' ')} UTC on ${node}` : [];
+  });
+  const reads = both.map(({ node }) => {
+    const address = config.nodes.find(({ name }) => name === node)?.address;
+    return `<(ssh ${address} sudo cat ${quote(quote(visible(path)))})`;
+  });
+  return `${visible(path)}${dates.length === 0 ? '' : ` is of ${dates.join(', and of ')}`}. To compare: diff ${reads.join(' ')}`;
 };
 
 const nameOf = ({ kind, name }: Lack): string => (kind === 'firewall' ? kind : name);

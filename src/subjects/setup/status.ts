@@ -13,6 +13,8 @@ declare module '../../work/status/observed.ts' {
 export const status: StatusPart = {
   slowFacts,
   required: { setup: 'which packages and settings it has' },
+  preventsTakeover: ['status/spare-differs'],
+  afterApply: { lasts: ['status/spare-differs', 'status/only-on-spare', 'status/newer-on-spare'] },
   findings: { work: [differentNodes, foldersNotCompared, foldersInNoBackup] },
   meanings: {
     Nodes: [
@@ -20,6 +22,7 @@ export const status: StatusPart = {
         'status/spare-differs status/only-on-spare',
         'the nodes have [different packages, settings or pages](daily-work.md#a-spare-that-has-everything)',
       ],
+      ['status/newer-on-spare', 'a setting was changed on both nodes, and last on the one without visitors'],
       ['status/not-compared', 'a folder has too many files to be compared between the nodes'],
       ['status/replaced-by-level', '`relais level` has kept the files that it replaced'],
     ],

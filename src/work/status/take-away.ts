@@ -104,6 +104,9 @@ const silent = 'status/instance-silent';
 
 const cold = new Set(statusParts.flatMap(({ preventsTakeover = [] }) => preventsTakeover));
 
+/** A difference that no site uses is only a note. */
+const preventsTakeover = ({ code, severity }: Diagnostic): boolean => cold.has(code) && severity !== 'note';
+
 export const forbidsLoss = (code: string): boolean => cold.has(code) || withoutFailover.has(code);
 
 /** Why this node could not serve visitors now. */
@@ -119,7 +122,7 @@ export const unfitFor = (
     return { why, remedy: `Let ${name} serve first: relais resume ${name}${fileWord(file)}` };
   if (state !== 'online')
     return { why, remedy: `Bring ${name} back first. To see its problem: relais status${fileWord(file)}` };
-  const found = findings.find(({ code, host }) => cold.has(code) && host === name);
+  const found = findings.find((each) => preventsTakeover(each) && each.host === name);
   return found && { why: found.message.replace(/\.$/, ''), remedy: found.remedy };
 };
 
@@ -134,7 +137,7 @@ export const whyUnhealthy = (status: ClusterStatus, absent: readonly string[]): 
     ...nodes.filter(({ state }) => state !== 'online').map(({ name, state }) => `${name} is ${state}.`),
     ...found.filter(isFault).map(({ message }) => message),
     ...found
-      .filter(({ code }) => cold.has(code) || (needsArbiter && withoutFailover.has(code)))
+      .filter((each) => preventsTakeover(each) || (needsArbiter && withoutFailover.has(each.code)))
       .map(({ message }) => message),
     ...(arbiter?.nodes ?? [])
       .filter(({ node, state }) => needsArbiter && counts(node) && state !== 'votes')
