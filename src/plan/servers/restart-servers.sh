@@ -169,7 +169,11 @@ answer() {
   while found=$("$agent" look) && [ "$found" != well ]; do
     is_active || ended
     after=$(($(date +%s) - began))
-    case $found in silent) found='does not answer' ;; *) found='does not answer as expected' ;; esac
+    # An application that the web server runs itself, as with Passenger, is silent while it starts.
+    case $found in
+      silent) found='does not answer' starts=90 ;;
+      *) found='does not answer as expected' starts=0 ;;
+    esac
     if [ $after -ge $((told + 5)) ]; then
       told=$after
       echo "still waiting after $after s: $unit runs, but $found" >&2
@@ -178,7 +182,7 @@ answer() {
     fi
     if ! is_front; then
       [ $after -lt $start_seconds ] || failed "runs, but $found within $start_seconds s: $asked"
-    elif [ $after -lt $patience ]; then
+    elif [ $after -lt $patience ] || [ $after -lt $starts ]; then
       # Moves its visitors at once.
       lead_away
     else

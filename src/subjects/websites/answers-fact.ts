@@ -7,6 +7,8 @@ export interface AnswerOnNode {
   readonly status: number;
   /** Right to a quarter. Unknown with the check of an earlier version. */
   readonly bytes: number | undefined;
+  /** What this node gets from others that refuse it the page, although it serves them. By their names; 0: no connection. */
+  readonly refusedBy?: Readonly<Record<string, number>>;
 }
 
 /** The keys are the pages of the parameter `pages` of ocf:relais:unit. */
@@ -32,9 +34,12 @@ export const pageAnswers = defineFact<PageAnswers | undefined>({
     const sizes = new Map(
       [...stdout.matchAll(/^bytes (\d+) (\S+)$/gm)].map(([, bytes, page]) => [page, Number(bytes)]),
     );
-    const answers = found.map(
-      ([, status, page = '']) => [page, { status: Number(status), bytes: sizes.get(page) }] as const,
-    );
+    const refusals = Map.groupBy(stdout.matchAll(/^refused (\d+) (\S+) (\S+)$/gm), ([, , , page]) => page);
+    const answers = found.map(([, status, page = '']): [string, AnswerOnNode] => {
+      const refused = refusals.get(page)?.map(([, status, node]) => [node, Number(status)]);
+      const answer = { status: Number(status), bytes: sizes.get(page) };
+      return [page, refused ? { ...answer, refusedBy: Object.fromEntries(refused) } : answer];
+    });
     return found.length === 0 ? undefined : new Map(answers);
   },
 });

@@ -1,5 +1,6 @@
 /** Sites that could not serve on a node to which their visitors may move. */
 
+import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { pageOf, serversOf } from '../../config/servers.ts';
 import type { SiteConfig } from '../../config/site-config.ts';
 import { type Diagnostic, warning } from '../../diagnostic/diagnostic.ts';
@@ -36,6 +37,17 @@ export const missingElsewhere: Find = ({ config, answers }, { services, nodes, u
             const message = told(`HTTP ${there.status}`, here.status, 'this error');
             return [warning('status/page-missing-elsewhere', { ...about, message })];
           }
+          const refusal = here.refusedBy?.[name];
+          if (refusal !== undefined) {
+            const other = refusal === 0 ? 'no connection' : `HTTP ${refusal}`;
+            return [
+              warning('status/page-refused-elsewhere', {
+                ...about,
+                message: `Asked from another machine, ${told(other, here.status, 'that error')}`,
+                remedy: `Compare the access rules of the site and the firewalls of both nodes. To see the answer, type on ${carrier}: curl -kiL --connect-to ::${addressOf(config, name)}: ${page}`,
+              }),
+            ];
+          }
           if (!isPage(there) || hasPagesPerNode(site) || !differsGrossly(here, there)) return [];
           const message = told(describe(there), describe(here), 'that other page');
           return [warning('status/page-differs', { ...about, message })];
@@ -43,6 +55,11 @@ export const missingElsewhere: Find = ({ config, answers }, { services, nodes, u
       });
     }),
   );
+
+const addressOf = ({ nodes }: ClusterConfig, node: string): string => {
+  const address = nodes.find(({ name }) => name === node)?.address ?? node;
+  return address.includes(':') ? `[${address}]` : address;
+};
 
 const isPage = ({ status }: AnswerOnNode): boolean => status > 0 && status < 400;
 

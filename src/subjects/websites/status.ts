@@ -20,12 +20,14 @@ declare module '../../work/status/observed.ts' {
 export const status: StatusPart = {
   facts,
   slowFacts,
-  preventsTakeover: ['status/instance-missing', 'status/instance-silent'],
+  preventsTakeover: ['status/instance-missing', 'status/instance-silent', 'status/page-refused-elsewhere'],
   findings: {
     pages: [pages, poorPages, backendsWithoutServer, ({ config }) => maintenanceNotes(config)],
     takeover: [missingInstances, silentInstances, missingElsewhere, serverConfigurations],
   },
-  afterApply: { lasts: ['status/server-configuration', 'status/late-page', 'status/empty-page'] },
+  afterApply: {
+    lasts: ['status/page-refused-elsewhere', 'status/server-configuration', 'status/late-page', 'status/empty-page'],
+  },
   meanings: {
     Services: [
       ['status/no-page status/error-page', 'a site does not answer, or with an error'],
@@ -36,6 +38,7 @@ export const status: StatusPart = {
       ['status/served-elsewhere', 'a node without the address answers for it'],
       ['status/instance-missing', 'a server does not run on a node, which could not take over'],
       ['status/instance-silent', 'a server runs on a node, but its page has errors there'],
+      ['status/page-refused-elsewhere', 'a node serves a page to itself, but not to other machines'],
       ['status/page-missing-elsewhere', 'a page would have errors after a move'],
       [
         'status/page-differs',

@@ -1,5 +1,6 @@
 """Finds troubles that need an alert although the cluster goes on."""
 
+import glob
 import json
 import os
 import re
@@ -10,10 +11,12 @@ from typing import NamedTuple
 from relais.freshness.notes import STATE, read_or_nothing
 from relais.freshness.overdue import find_overdue
 from relais.system.files import write_file
-from relais.system.paths import APPLY_LOCK, DATABASE, PROGRAMS, VISITORS
+from relais.system.paths import APPLY_LOCK, DATABASE, PROGRAMS, VISITORS, address_started, server_state
 from relais.system.process import Failed, attempt
 
 MORE = "For details, run: relais status"
+# A node that returns needs a while until its pages work.
+UNFIT_S = 120
 TABLES_UNKNOWN = "tables unknown"
 DISK_TYPES = ("ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "jfs", "bcachefs", "tmpfs")
 
@@ -45,8 +48,27 @@ def find_troubles() -> Iterator[Trouble]:
     if fault := find_ingress_fault():
         alert = f"Visitors who come to {host} may get no answer: {fault}. {MORE}"
         yield Trouble("door", alert, f"Visitors who come to {host} are served again.")
+    yield from find_takeover_troubles(host)
     yield from find_table_troubles(host)
     yield from find_unlogged_tables(host)
+
+
+def find_takeover_troubles(host: str) -> Iterator[Trouble]:
+    """By the files of the health checks: websites/health/watch.py. A node in standby has none."""
+    uptime_s = float(read_or_nothing("/proc/uptime").partition(" ")[0] or 0)
+    has_visitors = bool(glob.glob(address_started("*")))
+    for path in sorted(glob.glob(server_state("*-ready.seen"))):
+        last = re.match(r" *(\d+) +(\w+) +(\d+) ", read_or_nothing(path))
+        if not last or uptime_s - int(last[1]) > 10 or is_worked_on():
+            continue
+        name = path.removeprefix(server_state("")).removesuffix("-ready.seen")
+        if last[2] != "well" and uptime_s - int(last[3]) > UNFIT_S and not has_visitors:
+            alert = f"{host} could not take over: {name} does not answer there as expected. {MORE}"
+            yield Trouble(f"unfit {name}", alert, f"{name} answers on {host} again.")
+        answers = read_or_nothing(f"{path.removesuffix('.seen')}.answers")
+        for node, site in re.findall(r"(?m)^refused \d+ (\S+) \w+://([^/\s]+)", answers):
+            alert = f"{node} refuses visitors of {site}, whom {host} serves. {MORE}"
+            yield Trouble(f"refused {node} {site}", alert, f"{node} and {host} no longer differ for {site}.")
 
 
 def find_table_troubles(host: str) -> Iterator[Trouble]:

@@ -13,15 +13,13 @@ from relais.system.output import log
 from relais.system.paths import PROGRAMS, STACKS
 from relais.websites.health.check import look
 from relais.websites.health.machine import age_s, call, first_line, overwrite, read_output, read_uptime, set_attribute
-from relais.websites.health.options import ERRORS, HEALTHY, SILENT, UNAVAILABLE, Options
+from relais.websites.health.options import ERRORS, HEALTHY, SILENT, UNAVAILABLE, WEB_SERVERS, Options
 
 HEALTH = f"{PROGRAMS}/health"
 # ocf(7)
 SUCCESS, FAILURE, NOT_RUNNING = 0, 1, 7
 # It is added to the exit code. So unit.sh can tell a result from a Python that has failed.
 RESULT_OFFSET = 70
-# Their errors come from a program behind them, so a restart does not help.
-WEB_SERVERS = ("apache2.service", "haproxy.service", "nginx.service")
 
 
 class LastResult(NamedTuple):
@@ -144,6 +142,7 @@ class Agent:
             return NOT_RUNNING
         # Waits until the visitors have left, and until a problem on all nodes has shown on each of them.
         hangs = result == SILENT and lasted_s >= 3
+        # The errors of a web server come from a program behind it, so a restart does not help.
         has_own_errors = result == ERRORS and lasted_s >= 10 and self.unit not in WEB_SERVERS
         if not is_current or state != "away" or not (hangs or has_own_errors):
             return SUCCESS

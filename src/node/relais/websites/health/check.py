@@ -19,6 +19,7 @@ from relais.websites.health.page import Page
 from relais.websites.health.server import Server, judge_ports
 
 APACHE_PID_FILE = "/run/apache2/apache2.pid"
+START_S = 90
 
 
 def look(options: Options) -> str:
@@ -144,6 +145,7 @@ class Check:
             # A page without an answer says something only if the server itself has just given one.
             self.server.is_late()
             or self.is_crowded(page)
+            or self.is_starting(page)
             # A server that has ended is not late.
             or (not self.server.refused and is_busy() and now() - (page.answered_at or self.began_at) < 30)
         )
@@ -180,6 +182,14 @@ class Check:
     def was_reloaded(self) -> bool:
         """After a reload, Apache may start its new processes only after a second. It writes this file at each one."""
         return self.is_listening_apache() and abs(age_s(APACHE_PID_FILE)) < 3 and not self.server.is_stopped()
+
+    def is_starting(self, page: Page) -> bool:
+        """A reload ends the applications that Apache runs itself, as with Passenger. logrotate does that each night."""
+        if page.answered_at is None or not self.is_listening_apache():
+            return False
+        since_reload_s = age_s(APACHE_PID_FILE)
+        # Its last answer may be from an old process, and it must have worked until then.
+        return 0 <= since_reload_s < START_S and -10 < now() - page.answered_at - since_reload_s < 30
 
     def is_crowded(self, page: Page) -> bool:
         """Whether it waits in a queue behind visitors, who would go with the address. They use up all of Apache."""

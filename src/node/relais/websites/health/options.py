@@ -17,6 +17,8 @@ SILENT = "silent"
 # The interface that visitors come by has no link.
 CUT = "cut"
 
+WEB_SERVERS = ("apache2.service", "haproxy.service", "nginx.service")
+
 # The HTTP status, or None for any; and words that stand on the page.
 Expectation = tuple[int | None, bytes]
 

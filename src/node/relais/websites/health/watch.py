@@ -9,8 +9,9 @@ from relais.system.package import Inputs
 from relais.system.process import DEVNULL, start
 from relais.websites.health.check import Check
 from relais.websites.health.daemons import Daemons
+from relais.websites.health.from_outside import FromOutside
 from relais.websites.health.machine import VOLUME_LOAD, changed_at, find_files, now, overwrite, read_uptime
-from relais.websites.health.options import Options
+from relais.websites.health.options import WEB_SERVERS, Options
 from relais.websites.health.readiness import Readiness
 
 COROSYNC_STATE = "/var/lib/corosync"
@@ -19,7 +20,7 @@ COROSYNC_STATE = "/var/lib/corosync"
 class Watch:
     def __init__(self, options: Options) -> None:
         self.options, self.check, self.daemons = options, Check(options), Daemons(options.run)
-        self.readiness = Readiness(self.check)
+        self.readiness, self.from_outside = Readiness(self.check), FromOutside(options, self.check.pages)
         self.result, self.since = "", now()
         self.noted_answers = ""
         self.membership_at, self.regrouped_at = read_membership_at(), float("-inf")
@@ -72,6 +73,8 @@ class Watch:
         self.check.review_pages()
         if (result := self.check.judge()) != self.result:
             self.result, self.since = result, now()
+        if self.options.unit in WEB_SERVERS and self.check.pages:
+            self.from_outside.keep_running()
 
     def report(self, file: int) -> None:
         """Each line has the same length, so it replaces the last one."""
@@ -86,6 +89,7 @@ class Watch:
         pages = sorted(self.check.pages, key=lambda page: page.url)
         text = "".join(f"{page.status:03} {page.url}\n" for page in pages if page.status is not None)
         text += "".join(f"bytes {page.size} {page.url}\n" for page in pages if page.size is not None)
+        text += self.from_outside.lines
         if text != self.noted_answers and overwrite(f"{self.options.state_file}.answers", text):
             self.noted_answers = text
 
