@@ -1,6 +1,7 @@
 /** Waits for a cluster that matches the file but does not serve everything yet, for example after a reboot. */
 import type { Diagnostic } from '../diagnostic/diagnostic.ts';
 import { settleStep } from '../plan/settle-step.ts';
+import type { ClusterStatus } from '../work/status/cluster-status.ts';
 import { settle } from '../work/steps/settle.ts';
 import type { ActionEnvironment } from './action-context.ts';
 import { hostFault } from './open-hosts.ts';
@@ -10,7 +11,7 @@ import type { ClusterSnapshot } from './plan.ts';
 /** A node joins some seconds after its boot, and Pacemaker needs up to 20 s to choose its DC (dc-deadtime). */
 const mostWaitMs = 30_000;
 
-type LookedAt = Pick<ClusterSnapshot, 'config' | 'hosts'>;
+type LookedAt = Pick<ClusterSnapshot, 'config' | 'hosts'> & { readonly before?: Pick<ClusterStatus, 'findings'> };
 
 /**
  * Waits until the cluster is healthy, can't become healthy without help, or half a minute is over.
@@ -18,7 +19,7 @@ type LookedAt = Pick<ClusterSnapshot, 'config' | 'hosts'>;
  * @returns why the cluster is not healthy
  */
 export const awaitWell = async (
-  { config, hosts }: LookedAt,
+  { config, hosts, before }: LookedAt,
   onLine: (line: string) => void,
   context: ActionEnvironment,
 ): Promise<Diagnostic | undefined> => {
@@ -35,6 +36,7 @@ export const awaitWell = async (
       askPage: context.askPage ?? pageAsker(),
       signal: context.signal,
       mostWaitMs,
+      known: before?.findings ?? [],
       explain: (error) => hostFault(error, config.nodes),
       onNotice: () => {},
       onLine,

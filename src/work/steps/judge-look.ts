@@ -7,6 +7,7 @@ import type { AfterApply } from '../../subjects/status-part.ts';
 import { statusParts } from '../../subjects/subject-list.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { failedForGood } from '../status/findings/resources.ts';
+import { forbidsLoss } from '../status/take-away.ts';
 
 export interface Look {
   readonly status: ClusterStatus;
@@ -41,6 +42,8 @@ interface Expected {
   /** Hosts that the apply leaves out. */
   readonly absent: ReadonlySet<string>;
   readonly quorum: SettleAction['quorum'];
+  /** Findings from before the work. */
+  readonly known?: readonly Diagnostic[] | undefined;
   readonly limitMs: number;
   /** That of the slowest host. `limitMs` already allows for it. */
   readonly slowness?: number;
@@ -58,7 +61,8 @@ export type Verdict =
       readonly open: readonly Diagnostic[];
     };
 
-export const judgeLook = (look: Look, before: Before, expected: Expected): Verdict => {
+export const judgeLook = (whole: Look, before: Before, expected: Expected): Verdict => {
+  const look = withoutKnown(whole, expected);
   const { status, pending, endedMs } = look;
   const { absent, limitMs, slowness = 1 } = expected;
   const faults = faultsIn(look, expected);
@@ -82,6 +86,15 @@ export const judgeLook = (look: Look, before: Before, expected: Expected): Verdi
   // The status was read at the same time, so it may be older than the answer that Pacemaker has finished.
   const now = { wasIdle: pending.idle === 'yes', wasHopeless: hopeless !== undefined, brokenSinceMs };
   return { kind: 'wait', message: first.message, before: { ...before, ...now } };
+};
+
+/** A node that could not take over may be catching up, which the next step needs. */
+const withoutKnown = (look: Look, { known = [] }: Expected): Look => {
+  const isKnown = ({ code, host, severity, place }: Diagnostic): boolean =>
+    severity === 'warning' &&
+    !forbidsLoss(code) &&
+    known.some((each) => each.code === code && each.host === host && each.place?.line === place?.line);
+  return { ...look, status: { ...look.status, findings: look.status.findings.filter((each) => !isKnown(each)) } };
 };
 
 /** The request may have waited for an application that this apply has restarted. Only the next one shows what visitors get. */

@@ -121,6 +121,7 @@ export const settle = async (
       config: context.config,
       absent,
       quorum,
+      known: context.known,
       limitMs,
       slowness,
     });

@@ -76,6 +76,8 @@ export interface StepContext {
   readonly signal: AbortSignal;
   /** The longest wait for the cluster. */
   readonly mostWaitMs?: number | undefined;
+  /** Findings from before the work, which it does not wait for. */
+  readonly known?: readonly Diagnostic[];
   /** Name of the apply's folder in the history. Left out if there is none. */
   readonly history?: string;
   /** Explains a host's failure to the admin. */
