@@ -1,0 +1,121 @@
+/** An office's server, set up by hand, becomes a pair by the manual's four commands. Its staff notice no failover but by a pause. */
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { expect } from 'vitest';
+import { addProject, type Office, workDuring } from '../support/office-staff.ts';
+import { apply } from './events/planned.ts';
+import { quickenStore } from './events/quick-store.ts';
+import { lookUntil } from './look-until.ts';
+import { folderOf, limitMs, type Scene, writeFiles } from './scene.ts';
+import type { Site } from './site.ts';
+import { type StoryEvent, tell } from './story.ts';
+
+const site: Site = {
+  ...{ name: 'story-office', debian: '13', engines: [], services: [], work: [] },
+  files: ({ web1, web2, arbiter, addresses }) => ({
+    'lab.yaml': `cluster: story-office
+nodes: { web1: ${web1}, web2: ${web2} }
+arbiter: ${arbiter}
+fencing: none
+services: { web: { address: ${addresses[0]}/24, sync: [/srv/files] } } # so that the hosts get DRBD
+`,
+  }),
+};
+
+const folder = path.join(folderOf(site), 'staff');
+
+const atAddress = ({ network }: Scene): Office => ({ ip: network.addresses[0], folder });
+
+const unnoticed = async (office: Office, work: () => Promise<unknown>): Promise<void> => {
+  const { failures, findMissing } = await workDuring(office, work);
+  expect([failures, await findMissing(office)]).toEqual([[], []]);
+};
+
+const oneServer: StoryEvent = {
+  name: 'one server',
+  happen: async (scene) => {
+    for (const each of [scene.folder, folder]) mkdirSync(each);
+    execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', `${folder}/key`]);
+    const script = readFileSync(path.join(import.meta.dirname, 'sites', 'site-office.sh'), 'utf8');
+    await scene.admin.on('web1', script, readFileSync(`${folder}/key.pub`, 'utf8'));
+    await addProject({ ip: scene.network.web1, folder });
+    scene.nodes = ['web1'];
+  },
+};
+
+const twin: StoryEvent = {
+  name: 'twin',
+  happen: async (scene) => {
+    const [{ relais, readAll, on }, { web1, web2, arbiter, addresses }] = [scene.admin, scene.network];
+    const readVersion = (): Promise<string> => on('web1', 'dpkg-query --show mariadb-server');
+    const version = await readVersion();
+    let output = '';
+    await unnoticed({ ip: web1, folder }, async () => {
+      await relais('twin', web1, web2, '--address', addresses[0], '--arbiter', arbiter, '--yes');
+      output = await readAll(...apply);
+    });
+    expect(/apt upgrades .*mariadb-server/s.test(output)).toBe(version !== (await readVersion()));
+    [scene.nodes, scene.addresses] = [['web1', 'web2'], [addresses[0]]];
+    await quickenStore(scene, '/var/lib/relais-store/clusters/git');
+    expect(await relais('twin', '--compare', web1, web2)).toMatch(/^([1-9]\d*) of \1 pages are the same/m);
+    expect(await relais('drill', 'stop-cluster', '--yes')).toContain('PASSED');
+  },
+};
+
+/** The admin has changed the DNS, and lets the address stay where it is. */
+const move: StoryEvent = {
+  name: 'move',
+  happen: async (scene) => {
+    const text = readFileSync(path.join(scene.folder, 'relais.yaml'), 'utf8');
+    writeFiles(scene.folder, { 'relais.yaml': text.replace(/^ +prefer: .*\n/m, '') });
+    await unnoticed(atAddress(scene), async () => {
+      await scene.admin.relais(...apply);
+      for (const node of ['web2', 'web1']) await scene.admin.relais('move', 'web', node, '--yes');
+    });
+  },
+};
+
+/** It is judged while the dead node is off. */
+const powerCut: StoryEvent = {
+  name: 'power cut',
+  happen: async (scene) => {
+    const { findMissing } = await workDuring(atAddress(scene), () => scene.inLab('power', 'off', 'web1'), 100);
+    expect(await findMissing(atAddress(scene))).toEqual([]);
+    await scene.powerOn('web1');
+  },
+};
+
+/** As logrotate does each night. Redmine then starts again, here with half a minute's delay. */
+const slowStart: StoryEvent = {
+  name: 'slow start',
+  happen: async (scene) => {
+    const [{ on }, before] = [scene.admin, await scene.roles()];
+    const delay = '/usr/share/redmine/config/initializers/00-delay.rb';
+    await on(before.active, 'echo "sleep 30" >"$1"; systemctl reload apache2', delay);
+    await pause(45_000);
+    await on(before.active, 'rm "$1"', delay);
+    expect(await scene.roles()).toEqual(before);
+  },
+};
+
+/** Its own health check comes from 127.0.0.1, and passes. */
+const spareRefuses: StoryEvent = {
+  name: 'the spare refuses visitors',
+  happen: async (scene) => {
+    const [{ on, run, readAll, remedyFor, status }, { active, spare }] = [scene.admin, await scene.roles()];
+    const file = '/etc/dokuwiki/apache.conf';
+    await on(spare, "sed -i 's/Allow from all/Allow from localhost 127.0.0.1/I' $1; systemctl reload apache2", file);
+    await remedyFor(`Asked from another machine, wiki.corp.test answers with HTTP 403 on ${spare}`);
+    expect(await remedyFor(`${spare} has newer settings than ${active}`)).toContain(`--from ${spare} --only ${file}`);
+    expect(await run('move', 'web', spare, '--yes')).toMatchObject({ exitCode: 1 });
+    const [, command = ''] = /To set them aside: relais (.*)/.exec(await readAll('level', '--yes')) ?? [];
+    expect(await on(spare, 'cat "$1"', file)).toContain('Allow from localhost 127.0.0.1');
+    await readAll(...command.split(' '), '--yes');
+    await on(spare, 'systemctl reload apache2');
+    await lookUntil(async () => expect((await status()).verdict).toBe('green'), limitMs);
+  },
+};
+
+tell(site, [oneServer, twin, move, powerCut, slowStart, spareRefuses]);
