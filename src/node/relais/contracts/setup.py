@@ -27,6 +27,7 @@ class Etc(TypedDict):
     installed: list[str]
     chosen: list[str]
     own: dict[str, str]
+    changedAt: NotRequired[dict[str, float]]
     packaged: list[str]
     origin: NotRequired[Origin]
     adapted: NotRequired[dict[str, str]]

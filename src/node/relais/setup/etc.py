@@ -23,7 +23,7 @@ def packaged_files() -> set[str]:
 
 
 def sums_of_ucf() -> tuple[dict[str, str], dict[str, str]]:
-    """Those of files that it has copied from a package, and of those that a script has made from the admin's answers."""
+    """Those of files that it has copied from a package, and of those that a script has made from answers."""
     sums = {path: md5 for md5, path in re.findall(r"^(\w{32})  (.+)", text_of("/var/lib/ucf/hashfile"), re.M)}
     generated = dict(sums)
     for each in matching("/var/lib/dpkg/info/*.md5sums") if sums else ():

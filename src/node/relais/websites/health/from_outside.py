@@ -13,7 +13,7 @@ from itertools import cycle, islice
 
 from relais.websites.health.machine import call, now, read_output
 from relais.websites.health.options import HEALTHY, Options
-from relais.websites.health.other_nodes import ask_node, find_ready_others, is_own, read_addresses
+from relais.websites.health.other_nodes import Reply, ask_node, find_ready_others, is_own, read_addresses
 from relais.websites.health.page import Page
 
 EVERY_S, AFTER_REFUSAL_S = 60, 10
@@ -42,7 +42,7 @@ class FromOutside:
         pages = {each for each in pages.union(page for _, page in self.refusals) if is_served(each)}
         asked = [(node, page) for node, address in addresses.items() if address in ready for page in pages]
         replies = {(node, page): ask_node(self.options, addresses[node], page) for node, page in asked}
-        refused = {key: each.status for key, each in replies.items() if is_refusal(each.status) or not each.is_connected}
+        refused = {key: each.status for key, each in replies.items() if is_refusal(each)}
         self.refusals = Counter({key: self.refusals[key] + 1 for key in refused})
         attribute = f"{self.options.attribute}-refused"
         if ready:
@@ -66,9 +66,9 @@ def is_served(page: Page) -> bool:
     return page.result == HEALTHY and (page.status or 400) < 400
 
 
-def is_refusal(status: int) -> bool:
+def is_refusal(reply: Reply) -> bool:
     """401 asks for a password. A node's own check finds the errors of its server."""
-    return 400 <= status < 500 and status != 401
+    return not reply.is_connected or (400 <= reply.status < 500 and reply.status != 401)
 
 
 def word_for(node: str, page: Page) -> str:
