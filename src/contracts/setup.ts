@@ -43,7 +43,7 @@ export const etcSchema = z.object({
   /** Crontabs, and the files and links in /etc that people have changed or added, or that packages have generated. */
   own: marks,
   /** For those, and for the folders of links that enable something: seconds since 1970. 0 for a file as a package's script has made it. */
-  changedAt: z.record(z.string(), z.number()).readonly().optional(),
+  changedAt: z.record(z.string(), z.int()).readonly().optional(),
   /** The marks of the other files in /etc. */
   packaged: names,
   origin: originSchema.optional(),

@@ -4,13 +4,13 @@
 # start before they are configured; $databases, their units; $empty_databases, the text of empty-databases.sh;
 # and $apart, which is "yes" if the scripts of the packages must not reach the data of this machine.
 masked=
-tools=$(mktemp -d /var/tmp/apt-tools.XXXXXX) || exit
+tools=/var/lib/relais/apt-tools
 cleanup() {
   rm -rf "$tools"
   [ -z "$masked" ] || { systemctl unmask --runtime --quiet $masked; systemctl disable --quiet $masked 2>/dev/null; }
 }
 trap cleanup EXIT
-mkdir -p /var/lib/relais
+mkdir -p "$tools"
 for unit in $quiet; do
   systemctl cat "$unit" >/dev/null 2>&1 || masked="$masked $unit"
 done
@@ -28,7 +28,7 @@ case " $* " in *' stop '* | *restart' '*)
 esac
 exec /bin/systemctl "$@"
 END
-chmod -R a+rX "$tools" && chmod +x "$tools/systemctl" || exit
+chmod +x "$tools/systemctl" || exit
 ! grep -qs yes "$marker" || apart=yes
 has_server() { [ -x /usr/sbin/mariadbd ] || ls /usr/lib/postgresql/*/bin/postgres >/dev/null 2>&1; }
 run_scripts() {

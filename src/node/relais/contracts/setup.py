@@ -27,7 +27,7 @@ class Etc(TypedDict):
     installed: list[str]
     chosen: list[str]
     own: dict[str, str]
-    changedAt: NotRequired[dict[str, float]]
+    changedAt: NotRequired[dict[str, int]]
     packaged: list[str]
     origin: NotRequired[Origin]
     adapted: NotRequired[dict[str, str]]

@@ -8,7 +8,6 @@ be the right one.
 import re
 import threading
 import zlib
-from collections import Counter
 from itertools import cycle, islice
 
 from relais.websites.health.machine import call, now, read_output
@@ -17,49 +16,53 @@ from relais.websites.health.other_nodes import Reply, ask_node, find_ready_other
 from relais.websites.health.page import Page
 
 EVERY_S, AFTER_REFUSAL_S = 60, 10
-# Each takes a process. The first round asks for all.
+# By then the other node has had a round, in which it has tried the same page here.
+LASTS_S = EVERY_S + 20
+# Each takes a process.
 PAGES_IN_A_ROUND = 3
 
 
 class FromOutside:
     def __init__(self, options: Options, pages: list[Page]) -> None:
         self.options, self.pages, self.turns = options, pages, cycle(pages)
+        self.attribute = f"{options.attribute}-refused"
         self.round: threading.Thread | None = None
         self.next_at = now() + AFTER_REFUSAL_S
-        # By node and page: in how many rounds in a row it was refused.
-        self.refusals = Counter[tuple[str, Page]]()
+        # By node and page: since when it is refused.
+        self.refused_since: dict[tuple[str, Page], float] = {}
         # `refused STATUS NODE URL` for each page that only the other node refuses. 0 is for no connection.
         self.lines = ""
 
     def keep_running(self) -> None:
         if now() >= self.next_at and not (self.round and self.round.is_alive()):
-            pages = islice(self.turns, PAGES_IN_A_ROUND if self.round else len(self.pages))
-            self.round = threading.Thread(target=self.ask, args=({*pages},), daemon=True)
+            self.round = threading.Thread(target=self.ask, daemon=True)
             self.round.start()
 
-    def ask(self, pages: set[Page]) -> None:
+    def ask(self) -> None:
         self.next_at, addresses, ready = now() + EVERY_S, read_addresses(), find_ready_others(self.options)
-        pages = {each for each in pages.union(page for _, page in self.refusals) if is_served(each)}
-        asked = [(node, page) for node, address in addresses.items() if address in ready for page in pages]
-        replies = {(node, page): ask_node(self.options, addresses[node], page) for node, page in asked}
-        refused = {key: each.status for key, each in replies.items() if is_refusal(each)}
-        self.refusals = Counter({key: self.refusals[key] + 1 for key in refused})
-        attribute = f"{self.options.attribute}-refused"
-        if ready:
-            value = ",".join(sorted(word_for(*key) for key in refused)) or "none"
-            call("attrd_updater", "--private", "--name", attribute, "--update", value)
-        lines = []
-        if refused:
+        if not ready:
+            self.refused_since, self.lines = {}, ""
+            return
+        own = next((node for node, address in addresses.items() if is_own(address)), "")
+        output = read_output("attrd_updater", "--name", self.attribute, "--query", "--all", limit_s=2)
+        told = dict(re.findall(r'host="([^"]*)" value="([^"]+)"', output))
+        in_turn = {*islice(self.turns, PAGES_IN_A_ROUND), *(page for _, page in self.refused_since)}
+        refused, one_sided = {}, []
+        for node in (each for each, address in addresses.items() if address in ready):
+            for page in filter(is_served, self.pages):
+                is_mutual = word_for(own, page) in told.get(node, "").split(",")
+                is_due = is_mutual or page in in_turn
+                if is_due and is_refusal(reply := ask_node(self.options, addresses[node], page)):
+                    refused[node, page] = self.refused_since.get((node, page), now())
+                    if node in told and not is_mutual:
+                        one_sided.append((refused[node, page], f"refused {reply.status} {node} {page.url}\n"))
+        value = ",".join(sorted(word_for(*each) for each in refused)) or "none"
+        if told.get(own) != value:
+            call("attrd_updater", "--private", "--name", self.attribute, "--update", value)
+        self.refused_since = refused
+        self.lines = "".join(sorted(line for since, line in one_sided if now() - since >= LASTS_S))
+        if one_sided:
             self.next_at = now() + AFTER_REFUSAL_S
-            own = next((node for node, address in addresses.items() if is_own(address)), "")
-            told = read_output("attrd_updater", "--name", attribute, "--query", "--all", limit_s=2)
-            by_node = dict(re.findall(r'host="([^"]*)" value="([^"]+)"', told))
-            for (node, page), count in self.refusals.items():
-                if node in by_node and word_for(own, page) in by_node[node].split(","):
-                    self.next_at = now() + EVERY_S
-                elif node in by_node and count > 1:
-                    lines.append(f"refused {refused[node, page]} {node} {page.url}\n")
-        self.lines = "".join(sorted(lines))
 
 
 def is_served(page: Page) -> bool:
