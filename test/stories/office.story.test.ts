@@ -52,12 +52,15 @@ const twin: StoryEvent = {
     const readVersion = (): Promise<string> => on('web1', 'dpkg-query --show mariadb-server');
     const version = await readVersion();
     let output = '';
-    await unnoticed({ ip: web1, folder }, async () => {
+    const { failures, findMissing } = await workDuring({ ip: web1, folder }, async () => {
       await relais('twin', web1, web2, '--address', addresses[0], '--arbiter', arbiter, '--yes');
       output = await readAll(...apply);
     });
+    // The admin's logins are never held, so neither is a push to the node's own address while its folder moves.
+    expect(failures.filter((each) => !/ push: .*(unpacker error|Read-only)/s.test(each))).toEqual([]);
+    expect(await findMissing(atAddress(scene))).toEqual([]);
     expect(/apt upgrades .*mariadb-server/s.test(output)).toBe(version !== (await readVersion()));
-    [scene.nodes, scene.addresses] = [['web1', 'web2'], [addresses[0]]];
+    scene.nodes = ['web1', 'web2'];
     await quickenStore(scene, '/var/lib/relais-store/clusters/git');
     expect(await relais('twin', '--compare', web1, web2)).toMatch(/^([1-9]\d*) of \1 pages are the same/m);
     expect(await relais('drill', 'stop-cluster', '--yes')).toContain('PASSED');
@@ -68,6 +71,7 @@ const twin: StoryEvent = {
 const move: StoryEvent = {
   name: 'move',
   happen: async (scene) => {
+    scene.addresses = [scene.network.addresses[0]];
     const text = readFileSync(path.join(scene.folder, 'relais.yaml'), 'utf8');
     writeFiles(scene.folder, { 'relais.yaml': text.replace(/^ +prefer: .*\n/m, '') });
     await unnoticed(atAddress(scene), async () => {

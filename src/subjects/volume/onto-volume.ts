@@ -60,13 +60,19 @@ export const firstRound = (config: ClusterConfig, observed: Observed): ClusterCo
   return withCopiedFolders(withPreparedVolumes(config, names), paths);
 };
 
-/** Syncthing copies them so far, or has to merge them first, because the nodes have different files. */
+/**
+ * Syncthing copies them so far, or has to merge them first, because the nodes have different files. The other folders of their service wait for the second
+ * round, too, unless its volume is in use: a running site would answer 503 while the first start of its address makes the file system.
+ */
 const foldersToMerge = (config: ClusterConfig, nodes: Elements): readonly VolumeElement[] => {
   const seen = [...nodes].flatMap((elements) => [...elements.values()].filter((each) => each.kind === 'volume'));
-  return config.services.flatMap(boundFoldersOf).flatMap((path) => {
-    const own = seen.filter(({ folder }) => folder === path);
-    const isDifferent = own.some(({ dataIn, files }) => dataIn === 'syncthing' || files !== own[0]?.files);
-    return isDifferent && own.every(({ dataIn }) => dataIn !== 'volume') ? own.slice(0, 1) : [];
+  return config.services.flatMap((service) => {
+    const all = boundFoldersOf(service).map((path) => seen.filter(({ folder }) => folder === path));
+    const plain = all.filter((own) => own.every(({ dataIn }) => dataIn !== 'volume'));
+    const different = plain.filter((own) =>
+      own.some(({ dataIn, files }) => dataIn === 'syncthing' || files !== own[0]?.files),
+    );
+    return (different.length > 0 && plain.length === all.length ? plain : different).flatMap((own) => own.slice(0, 1));
   });
 };
 

@@ -190,7 +190,9 @@ def make_draft(volume: Volume, path: str) -> str:
 @contextmanager
 def visitors_held(volume: Volume) -> Iterator[None]:
     """Has the lock `folders`. Raises Failed if the address has left meanwhile."""
-    visitors = Visitors(addresses_of(volume), f"volume{volume.settings['number']}")
+    # After `relais twin`, they come to the node's own address until the DNS is changed.
+    ports = ["80", "443"] if volume.settings.get("hasWebServer") else []
+    visitors = Visitors([*addresses_of(volume), *ports], f"volume{volume.settings['number']}")
     with ExitStack() as stack:
         stack.callback(visitors.release)
         if not os.path.exists(mark_of(volume)):
