@@ -83,7 +83,8 @@ afterEach(() => {
   spawnSync('sh', ['-c', end], { cwd: folder });
   server.closeAllConnections();
   server.close();
-  rmSync(folder, { recursive: true });
+  // Its other children may still write there.
+  rmSync(folder, { recursive: true, maxRetries: 5 });
 });
 
 const environment = (asks: Readonly<Record<string, string>>): NodeJS.ProcessEnv => ({
@@ -177,7 +178,9 @@ it('leads visitors away from a server that hangs, back when it answers again, an
   await vi.waitFor(() => expect([ready(), state()]).toEqual([['1'], 'well']), within);
   hanging.kill('SIGSTOP');
   await vi.waitFor(() => expect([ready(), state()]).toEqual([['1', '0'], 'away']), within);
-  expect(readFileSync(path.join(folder, 'relais-apache2-ready.seen'), 'utf8')).toContain(' silent ');
+  // With a limit of one second, its page may time out just before the next probe is sent.
+  const seen = path.join(folder, 'relais-apache2-ready.seen');
+  await vi.waitFor(() => expect(readFileSync(seen, 'utf8')).toContain(' silent '), within);
   hanging.kill('SIGCONT');
   await vi.waitFor(() => expect([ready(), state()]).toEqual([['1', '0', '1'], 'well']), within);
   rmSync(path.join(folder, 'relais-apache2-ready.seen'));
@@ -410,7 +413,7 @@ it('keeps its visitors while the pages of the other node have the same error, an
     .map(([name, address]) => `  node {\n    ring0_addr: ${address}\n    name: ${name}\n  }\n`);
   writeFileSync(path.join(folder, 'corosync.conf'), `nodelist {\n${nodes.join('')}}\n`);
   const values = ['n1', 'n2'].map((name) => `name="apache2-ready" host="${name}" value="1"`).join('\n');
-  const attributes = `#!/bin/sh\n[ "$3" = --query ] || { echo "$4" >>${folder}/ready; exit; }\necho '${values}'\n`;
+  const attributes = `#!/bin/sh\n[ "$3" = --query ] || { [ "$1" = --private ] || echo "$4" >>${folder}/ready; exit; }\necho '${values}'\n`;
   writeFileSync(path.join(folder, 'attrd_updater'), attributes, { mode: 0o755 });
   writeFileSync(path.join(folder, 'relais-address-web-ip'), '\n');
   children.push(spawn(program, ['watch'], { env: environment({ OCF_RESKEY_pages: url('/') }), stdio: 'inherit' }));
@@ -435,7 +438,7 @@ it('takes 404 for an error only while the other node has the page', async () => 
   onTestFinished(() => void other.close());
   const nodes = ['1', '9'].map((last) => `node {\n ring0_addr: 127.0.0.${last}\n name: n${last}\n}\n`);
   writeFileSync(path.join(folder, 'corosync.conf'), nodes.join(''));
-  const attributes = `[ "$3" = --query ] || { echo "$4" >>${folder}/ready; exit; }; echo 'host="n9" value="1"'`;
+  const attributes = `[ "$3" = --query ] || { [ "$1" = --private ] || echo "$4" >>${folder}/ready; exit; }; echo 'host="n9" value="1"'`;
   writeFileSync(path.join(folder, 'attrd_updater'), `#!/bin/sh\n${attributes}\n`);
   const pages = { OCF_RESKEY_pages: url('/') };
   answers = { '/': 404 };
