@@ -49,14 +49,16 @@ def admit(volume: Volume) -> None:
 def take(volume: Volume) -> None:
     """Raises Failed if this node may be behind. The watcher then tries again."""
     with volume.lock("loan"), volume.lock("folders"):
-        refuse(volume, "waits")
         remove(f"{volume.run}/borrowed")
         try:
+            # A server that `relais twin` has copied serves at its own address meanwhile.
             if not is_before_volume(volume):
+                refuse(volume, "waits")
                 mount_for(volume, list_wanted(volume))
                 bind(volume, list_wanted(volume))
         except OSError:
             if not is_unused(volume):
+                refuse(volume, "waits")
                 if not volume.settings.get("hasWebServer"):
                     write_file(f"{volume.run}/closed", "", is_durable=False)
                     refuse_visitors(f"inet relais_volume_{volume.settings['number']}", addresses_of(volume))
