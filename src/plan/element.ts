@@ -30,6 +30,8 @@ export interface PackagesElement extends OnNode {
   readonly names: readonly string[];
   /** Observed only: installed packages that apt would upgrade for the missing ones. */
   readonly upgrades?: readonly string[];
+  /** Observed only: the installation reads newer lists first, so apt may upgrade others. */
+  readonly hasOldLists?: true;
   /** Observed only: an installation by relais is running there, or was interrupted. */
   readonly unfinished?: true;
 }

@@ -50,7 +50,8 @@ if [ -e "$marker" ]; then
     run_scripts $apt install --fix-broken --no-remove --no-install-recommends $keep_settings || exit
 fi
 fresh=
-[ -n "$(find /var/lib/apt/lists -maxdepth 1 -name '*_Packages*' -mmin -720 2>/dev/null | head -n 1)" ] || {
+# The plan has named the upgrades by these lists, unless they are older. Their files have the times of the mirror.
+ls /var/lib/apt/lists/*_Packages* >/dev/null 2>&1 && [ -n "$(find /var/lib/apt/lists -maxdepth 0 -mmin -720)" ] || {
   $apt update || exit
   fresh=yes
 }

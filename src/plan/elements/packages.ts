@@ -8,6 +8,7 @@ import { databaseUnits } from '../../subjects/database-engines.ts';
 import { serviceKinds } from '../../subjects/service-kinds.ts';
 import type { PackagesElement } from '../element.ts';
 import type { ElementKind } from '../element-kind.ts';
+import type { Step } from '../step.ts';
 
 const body = `${packageSub}
 my $installed = sub { my (undef, $status) = $package->($_[0]); $status =~ /^(install|hold) ok installed$/ };
@@ -19,6 +20,7 @@ for my $name (@ARGV) {
 if (@missing) {
   open my $apt, "-|", "sh", "-c", 'LC_ALL=C apt-get --simulate --no-install-recommends install "$@" 2>/dev/null', "sh", @missing;
   /^Inst (\\S+) \\[/ and print "upgrades $1\\n" while <$apt>;
+  print "old lists\\n" if !(() = glob "/var/lib/apt/lists/*_Packages*") || -M "/var/lib/apt/lists" > 0.5;
 }
 print "unfinished\\n" if -e "${installMarker}";`;
 
@@ -33,6 +35,7 @@ export const packagesKind: ElementKind<PackagesElement> = {
     return {
       ...desired,
       ...(upgrades.length > 0 && { upgrades }),
+      ...(lines.has('old lists') && { hasOldLists: true as const }),
       names: desired.names.filter((name) => lines.has(name)),
       ...(lines.has('unfinished') ? { unfinished: true as const } : {}),
     };
@@ -47,9 +50,7 @@ export const packagesKind: ElementKind<PackagesElement> = {
       difference: {
         node: desired.node,
         change: 'add',
-        title: cutOff
-          ? 'packages: an installation that was cut off'
-          : `packages: ${shown(missing)}${shownUpgrades(actual?.upgrades)}`,
+        title: `packages: ${cutOff ? 'an installation that was cut off' : shown(missing)}`,
         origin: desired.origin,
       },
       steps: [
@@ -63,19 +64,28 @@ export const packagesKind: ElementKind<PackagesElement> = {
             commands: [{ ...script(installScript, ...missing), timeoutMs: installTimeoutMs }],
           },
           origin: desired.origin,
-          ...(restartsPhp(missing, actual?.names ?? [])
-            ? {
-                serviceImpact: {
-                  ...{ of: { node: desired.node }, effect: 'interrupted' as const },
-                  says: 'PHP starts again with its new package, which takes some seconds',
-                },
-              }
-            : {}),
+          ...(actual !== undefined && impactOf(missing, actual)),
         },
       ],
     };
   },
 };
+
+const impactOf = (missing: readonly string[], actual: PackagesElement): Pick<Step, 'serviceImpact'> => {
+  const isRestarted = restartsPhp(missing, actual.names);
+  const says = [
+    ...(isRestarted ? ['PHP starts again with its new package, which takes some seconds'] : []),
+    ...(actual.upgrades ? [`for the new packages, apt upgrades ${actual.upgrades.join(', ')}`] : []),
+    // On a bare machine, nobody would notice.
+    ...(actual.hasOldLists && actual.names.some(isServer)
+      ? ['apt may upgrade what the new packages need. To see what, type there: apt-get update']
+      : []),
+  ].join('; ');
+  const effect = isRestarted ? 'interrupted' : 'unnoticed';
+  return says === '' ? {} : { serviceImpact: { of: { node: actual.node }, effect, says } };
+};
+
+const isServer = (name: string): boolean => /^(apache2|nginx|mariadb-server|postgresql)$/.test(name);
 
 /** Debian's php-fpm restarts itself after the installation of an extension (dpkg trigger). */
 const restartsPhp = (missing: readonly string[], installed: readonly string[]): boolean =>
@@ -83,9 +93,6 @@ const restartsPhp = (missing: readonly string[], installed: readonly string[]): 
 
 /** Prints the newest name of packages whose names differ between releases. */
 const shown = (names: readonly string[]): string => names.map((name) => name.replace(/\|.*/, '')).join(', ');
-
-const shownUpgrades = (names: readonly string[] = []): string =>
-  names.length === 0 ? '' : `. For these, apt upgrades ${names.join(', ')}`;
 
 /**
  * Units that must not start before they are configured. Debian starts them as soon as they are unpacked, and its corosync.conf would form a cluster of one
