@@ -148,7 +148,7 @@ export const backUpNow = async (
   };
 };
 
-const backUpOne = async (
+export const backUpOne = async (
   engine: UsedEngine,
   hosts: ReadonlyMap<string, Host>,
   { signal }: ActionEnvironment,

@@ -158,3 +158,6 @@ export const installMarker = '/var/lib/relais/packages-under-way';
 
 /** This file exists on a node while `relais upgrade` keeps it in standby, so that a later upgrade knows who set the standby. */
 export const upgradeMarker = '/var/lib/relais/upgrading';
+
+/** While `relais upgrade` changes the data, this mark gives visitors a maintenance page: src/subjects/current/marks.ts */
+export const upgradeMark = `${runPaths.behind}/upgrade`;

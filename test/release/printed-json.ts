@@ -2,9 +2,9 @@
 import type { FaultBudget } from '../../src/actions/check.ts';
 import type { Logs } from '../../src/actions/logs/logs.ts';
 import type { WorkResult } from '../../src/actions/planned-work/run-work.ts';
-import type { UpgradeResult } from '../../src/actions/planned-work/upgrade.ts';
-import type { Upgradable } from '../../src/actions/planned-work/upgrade-node.ts';
 import type { FencingProof } from '../../src/actions/prove-fencing.ts';
+import type { UpgradeResult } from '../../src/actions/upgrade/upgrade.ts';
+import type { Upgradable } from '../../src/actions/upgrade/upgrade-node.ts';
 import type { Diagnostic } from '../../src/diagnostic/diagnostic.ts';
 import type { Lab } from '../../src/extras/lab/lab.ts';
 import type { LabHostStatus } from '../../src/extras/lab/lab-status.ts';

@@ -26,6 +26,8 @@ services: { web: { address: ${addresses[0]}/24, sync: [/srv/files] } } # so that
 
 const folder = path.join(folderOf(site), 'staff');
 
+const readScript = (name: string): string => readFileSync(path.join(import.meta.dirname, 'sites', name), 'utf8');
+
 const atAddress = ({ network }: Scene): Office => ({ ip: network.addresses[0], folder });
 
 const unnoticed = async (office: Office, work: () => Promise<unknown>): Promise<void> => {
@@ -38,8 +40,7 @@ const oneServer: StoryEvent = {
   happen: async (scene) => {
     for (const each of [scene.folder, folder]) mkdirSync(each);
     execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', `${folder}/key`]);
-    const script = readFileSync(path.join(import.meta.dirname, 'sites', 'site-office.sh'), 'utf8');
-    await scene.admin.on('web1', script, readFileSync(`${folder}/key.pub`, 'utf8'));
+    await scene.admin.on('web1', readScript('site-office.sh'), readFileSync(`${folder}/key.pub`, 'utf8'));
     await addProject({ ip: scene.network.web1, folder });
     scene.nodes = ['web1'];
   },
@@ -126,4 +127,30 @@ const spareRefuses: StoryEvent = {
   },
 };
 
-tell(site, [oneServer, twin, move, powerCut, slowStart, spareRefuses]);
+/** Either script fails if it runs twice on the same data. The former Redmine gives 500 with the new table. */
+const upgrade: StoryEvent = {
+  name: 'upgrade',
+  happen: async (scene) => {
+    const [{ on, readAll }, office] = [scene.admin, atAddress(scene)];
+    for (const node of scene.nodes) await on(node, readScript('office-updates.sh'));
+    const readState = async (): Promise<readonly string[]> => {
+      const tables = `mariadb -NBe 'DESCRIBE redmine_default.news' | grep -oE '^(summary|abstract)'
+        sqlite3 /var/lib/rooms/rooms.db .tables`;
+      const versions = scene.nodes.map((node) => on(node, 'dpkg-query --show redmine rooms-tables'));
+      return [await on((await scene.roles()).active, tables), ...(await Promise.all(versions))];
+    };
+    const isError = (failure: string): boolean => !/HTTP 503$| push: /.test(failure);
+    const [before, earlier] = [await readState(), await workDuring(office, async () => {})];
+    let output = '';
+    const during = await workDuring(office, async () => (output = await readAll('upgrade', '--yes')));
+    expect(output).toMatch(/show a maintenance page, to change the database redmine_default, .*rooms\.db/);
+    expect([during.failures.filter(isError), await during.findMissing(office)]).toEqual([[], []]);
+    const upgraded = expect.stringMatching(/corp1\nrooms-tables\t2/);
+    expect(await readState()).toEqual([expect.stringMatching(/^abstract\nbookings +floors/), upgraded, upgraded]);
+    const undone = await workDuring(office, () => readAll('upgrade', '--undo', '--yes'));
+    expect([undone.failures.filter(isError), await earlier.findMissing(office)]).toEqual([[], []]);
+    expect(await readState()).toEqual(before);
+  },
+};
+
+tell(site, [oneServer, twin, move, powerCut, slowStart, spareRefuses, upgrade]);

@@ -10,7 +10,7 @@ export const upgrade: Verb = (program, cliContext) => {
     .command('upgrade')
     .summary("upgrade Debian's packages on all nodes, one after the other")
     .description(
-      'Takes one node at a time: standby, upgrade, reboot if needed. Starts with the next node only when the cluster is healthy. Stops at the first problem; run it again to continue.',
+      'Makes a restore point. Then takes one node at a time: standby, upgrade, reboot if needed. Starts with the next node only when the cluster is healthy. Stops at the first problem; run it again to continue.',
     )
     .argument('[file]', 'the file; - is standard input', 'relais.yaml')
     .addOption(new Option('--output <format>', 'output format').choices(['text', 'json']).default('text'))
@@ -20,15 +20,25 @@ export const upgrade: Verb = (program, cliContext) => {
     .addOption(
       new Option('--database', 'only upgrade PostgreSQL to the version of the new release').conflicts('release'),
     )
-    .option('--keep-arbiter', 'with --release: leave the arbiter as it is')
+    .addOption(
+      new Option('--undo', 'go back to the packages and data from before the last upgrade').conflicts([
+        'release',
+        'database',
+      ]),
+    )
+    .option('--keep-arbiter', 'leave the arbiter as it is')
     .option('--without <packages>', 'with --release: these may be removed; commas between them', readNames)
     .option('--wait <seconds>', 'how long to wait for another admin’s apply to end', readSeconds)
-    .option('-y, --yes', 'do not ask before a short interruption of a service, or before the next release')
+    .option(
+      '-y, --yes',
+      'do not ask before a short interruption of a service, a maintenance page, or before the next release',
+    )
     .action(async (file: string, options: UpgradeOptions, command: Command) => {
-      if (options.release === undefined && (options.keepArbiter || options.without !== undefined))
-        command.error('error: --keep-arbiter and --without need --release', { exitCode: 2 });
-      const run =
-        options.release === undefined && options.database === undefined
+      if (options.release === undefined && options.without !== undefined)
+        command.error('error: --without needs --release', { exitCode: 2 });
+      const run = options.undo
+        ? (await import('../run-undo-upgrade.ts')).runUndoUpgrade
+        : options.release === undefined && options.database === undefined
           ? (await import('../run-upgrade.ts')).runUpgrade
           : (await import('../run-release.ts')).runRelease;
       await answerPrograms({ format: 'relais.upgrade/1', output: options.output }, cliContext, (heard) =>

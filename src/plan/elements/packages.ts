@@ -108,11 +108,13 @@ const quiet = [
   ...serviceKinds.map(({ unit }) => unit),
 ].join(' ');
 
+export const emptyDatabasesText = programText(import.meta.url, './empty-databases.sh');
+
 /** $@ are the packages. The marker tells the next apply that an installation was cut off, so that only then it repairs dpkg. */
 const inside = (
   apart: 'yes' | '',
 ): string => `marker=${installMarker} quiet="${quiet}" databases="${databaseUnits.join(' ')}" apart=${apart}
-empty_databases=${quote(programText(import.meta.url, './empty-databases.sh'))}
+empty_databases=${quote(emptyDatabasesText)}
 ${programText(import.meta.url, './install-packages.sh')}`;
 
 /** unattended-upgrades takes minutes at the first boot of an image. */

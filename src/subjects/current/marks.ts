@@ -9,8 +9,8 @@ import { isVisitor } from '../visitors/servers.ts';
 
 export const marksFolder = runPaths.behind;
 
-/** `files` also stands for sessions, Valkey and the record of jobs. The watcher of each database writes the next two, and a service's volume its own. */
-export type Mark = 'files' | 'mariadb' | 'postgresql' | `volume-${string}`;
+/** `files` also stands for sessions, Valkey and the record of jobs. The watcher of each database writes its own, and so does a service's volume. */
+export type Mark = 'files' | 'upgrade' | 'mariadb' | 'postgresql' | `volume-${string}`;
 
 const runsProgram = ({ php, program, proxy, stack }: SiteConfig): boolean =>
   (php ?? program ?? proxy ?? stack) !== undefined;
@@ -20,6 +20,7 @@ const marksOfPrograms = (service: Served, site: SiteConfig): readonly Mark[] => 
   const [{ databases = [] }, { user, databaseEngine }] = [service, site];
   return [
     ...marksOfFiles(service, site),
+    'upgrade',
     ...(user !== undefined && databaseEngine !== undefined ? [databaseEngine] : databases.map(({ engine }) => engine)),
   ];
 };

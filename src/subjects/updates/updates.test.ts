@@ -54,29 +54,39 @@ for my $unit (@ARGV) { print "$unit " if grep { $unit =~ /$_/ && !$nrconf{overri
   expect(held.trim().split(' ')).toEqual(units.slice(0, 4));
 });
 
+/** As apt-cache(8) prints it, if the installed version is from security.debian.org. */
+const policy = (newer: string): string => `Installed: 1.0
+  Candidate: ${newer ? '1.1' : '1.0'}
+  Version table:${newer && `\n     1.1 500\n        500 http://mirror.test/debian ${newer}/main amd64 Packages`}
+ *** 1.0 500
+        500 http://mirror.test/debian trixie-security/main amd64 Packages`;
+
 test.each([
-  ['up to date', '1.0', 1, 'relais-updates.timer'],
-  ['an update waits', '1.1', 1, 'begin'],
-  ['the lists of apt are old', '1.0', 20, 'begin'],
-])('notes that nothing waits for relais upgrade only where that is so: %s', (_, candidate, daysOld, first) => {
+  ['up to date', '', 1, 'relais-updates.timer relais-updates.timer:security'],
+  ['an update waits', 'trixie', 1, 'begin relais-updates.timer:security'],
+  ['a security update waits', 'trixie-security', 1, 'begin begin'],
+  ['the lists of apt are old', '', 20, 'begin relais-updates.timer:security'],
+])('notes that nothing waits for relais upgrade only where that is so: %s', (_, newer, daysOld, notes) => {
   const folder = mkdtempSync(path.join(tmpdir(), 'relais-updates-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const tool = (name: string, text: string): void =>
     writeFileSync(path.join(folder, name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
-  tool('dpkg-query', "printf 'ii corosync\\nii apache2\\nrc sbd\\nii libqb100\\n'");
-  tool(
-    'apt-cache',
-    `shift; for name; do printf "$name:\\n  Installed: 1.0\\n  Candidate: %s\\n" ${candidate}; done; echo "$@" >${folder}/asked`,
-  );
-  tool('due', `echo "$1" >${folder}/noted`);
-  const lists = path.join(folder, 'lists');
-  mkdirSync(lists);
+  const installed = ['corosync corosync', 'apache2 apache2', 'libqb100 libqb', 'tix tix', 'tix-c++ tix'];
+  tool('dpkg-query', `printf '${installed.map((each) => `ii ${each}\\n`).join('')}rc sbd sbd\\n'`);
+  tool('apt-cache', `shift; for name; do echo "$name:\n  ${policy(newer)}"; done; echo "$@" >${folder}/asked`);
+  tool('due', `printf '%s ' "$1" >>${folder}/noted`);
+  for (const each of ['var/lib/apt/lists', 'var/lib/dpkg/info', 'etc/apt/apt.conf.d'])
+    mkdirSync(path.join(folder, each), { recursive: true });
+  tool('var/lib/dpkg/info/tix.postinst', '. /usr/share/dbconfig-common/dpkg/postinst.mysql');
   const at = new Date(Date.now() - daysOld * 86_400_000);
-  utimesSync(lists, at, at);
+  utimesSync(path.join(folder, 'var/lib/apt/lists'), at, at);
   tool('held-updates', (fileNamed('held-updates') ?? '').replace('/usr/local/lib/relais/due', `${folder}/due`));
-  execFileSync(path.join(folder, 'held-updates'), { env: { PATH: `${folder}:${process.env.PATH}`, lists } });
-  expect(readFileSync(path.join(folder, 'noted'), 'utf8').trim()).toBe(first);
-  expect(readFileSync(path.join(folder, 'asked'), 'utf8').trim()).toBe('corosync libqb100');
+  const env = { PATH: `${folder}:${process.env.PATH}`, RELAIS_ROOT: folder };
+  execFileSync(path.join(folder, 'held-updates'), { env });
+  expect(readFileSync(path.join(folder, 'noted'), 'utf8').trim()).toBe(notes);
+  expect(readFileSync(path.join(folder, 'asked'), 'utf8').trim()).toBe('corosync libqb100 tix tix-c++');
+  const list = ['--config-file', `${folder}/etc/apt/apt.conf.d/53relais-applications`, 'dump', '--format', '%v '];
+  expect(execFileSync('apt-config', list, { encoding: 'utf8' })).toContain(' tix$ tix-c[+][+]$ ');
 });
 
 test('both are left to Debian where the file says so', () => {

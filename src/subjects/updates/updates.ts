@@ -21,6 +21,15 @@ const heldPackages = [
   'lib(cib|crmcluster|crmcommon|crmservice|lrmd|pacemaker|pe-rules|pe-status|stonithd)[0-9]',
 ];
 
+const heldOf = (config: ClusterConfig): readonly string[] => [
+  ...heldPackages,
+  ...enginesOf(config).flatMap((engine) => engine.heldPackages ?? []),
+];
+
+/** Whether its upgrade restarts the cluster or its database. */
+export const isHeld = (config: ClusterConfig, name: string): boolean =>
+  heldOf(config).some((pattern) => new RegExp(`^${pattern}`).test(name));
+
 const remindProgram = '/usr/local/lib/relais/held-updates';
 
 /** apt.conf(5). Debian's own file is 50unattended-upgrades. A later file adds to its lists, and overrides its single values. */
@@ -33,6 +42,7 @@ ${held.map((pattern) => `    "${pattern}";\n`).join('')}};
 // It would reboot all nodes in the same minute.
 Unattended-Upgrade::Automatic-Reboot "false";
 // relais status reminds people of updates that wait.
+APT::Periodic::Update-Package-Lists "1";
 DPkg::Post-Invoke { "[ ! -x ${remindProgram} ] || ${remindProgram} || true"; };
 `;
 
@@ -74,7 +84,7 @@ ${units.map((unit) => `$nrconf{override_rc}{qr(^${unit.replaceAll(/[^\w-]/g, '\\
 export const updatesElements = (config: ClusterConfig, { name: node }: NodeConfig): readonly Element[] => {
   if (config.updates === 'unattended') return [];
   const about = { kind: 'file', node, mode: 0o644, owner: 'root:root', of: 'systemd', origin: config.place } as const;
-  const held = [...heldPackages, ...enginesOf(config).flatMap((engine) => engine.heldPackages ?? [])];
+  const held = heldOf(config);
   return [
     {
       ...{ ...about, path: remindProgram, mode: 0o755 },

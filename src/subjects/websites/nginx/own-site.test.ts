@@ -58,6 +58,12 @@ it('refuses requests for PHP while its queue is full, unless the site has anothe
   expect(ofSite(usual, { serverName: 'a.test', waitsWhenBusy: true })).not.toContain('relais_queue');
 });
 
+it('takes its lines out again, whatever the name of a volume', () => {
+  const text = 'server { proxy_pass http://app; }';
+  const marked = ofSite(text, { serverName: 'a.test' }, 'relais', () => ['files', 'volume-my-web']);
+  expect([marked.includes('volume-my-web'), asBrought(marked)]).toEqual([true, text]);
+});
+
 it('knows on which line a statement begins, and what stands in it', () => {
   const [, , second] = readBlocks(own);
   expect(second).toMatchObject({ words: ['server'], line: 4 });

@@ -107,7 +107,7 @@ export const asBrought = (text: string): string =>
     text
       .replaceAll(/\/run\/site-php\/[\w.-]+\.sock/g, '/run/php/php-fpm.sock')
       .replaceAll(
-        / (include \/etc\/nginx\/relais\/(server|header)\.conf|client_max_body_size 1g);| if \(-e \$relais_(queue-php[\w.-]*|behind\/\w+)\) \{[^}]*\}/g,
+        / (include \/etc\/nginx\/relais\/(server|header)\.conf|client_max_body_size 1g);| if \(-e \$relais_(queue-php[\w.-]*|behind\/[\w.-]+)\) \{[^}]*\}/g,
         '',
       ),
   );

@@ -101,10 +101,12 @@ const cutOffUpgrade = ({ name, state }: NodeStatus, begun: UpgradeBegun, place: 
     host: name,
     message: `The upgrade of ${name} did not finish${begun === 'packages' ? ': its packages are incomplete' : ''}. ${
       state === 'online'
-        ? 'It still serves.'
+        ? begun === 'closed'
+          ? 'Its visitors get a maintenance page.'
+          : 'It still serves.'
         : `It ${state === 'standby' ? 'is in standby' : `is ${state}`} and serves nothing until then.`
     }`,
-    remedy: 'To continue: relais upgrade',
+    remedy: 'To continue: relais upgrade\nTo go back: relais upgrade --undo',
   });
 
 /** An upgrade or reboot brings its nodes back itself, so an admin should only wait. */

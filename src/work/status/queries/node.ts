@@ -6,7 +6,7 @@ import { corosyncConfFile } from '../../../facts/corosync.ts';
 import { defineFact } from '../../../facts/fact.ts';
 import { appliedFile } from '../../../facts/last-apply.ts';
 import { isReleased } from '../../../facts/network.ts';
-import { installMarker, upgradeMarker } from '../../../facts/packages.ts';
+import { installMarker, upgradeMark, upgradeMarker } from '../../../facts/packages.ts';
 import { unitStates } from '../../../facts/units.ts';
 import type { FileElement } from '../../../plan/element.ts';
 import type { UnitState } from '../cluster-status.ts';
@@ -146,13 +146,16 @@ export const siteVersions = defineFact<SiteVersions>({
     ),
 });
 
-/** How far an interrupted `relais upgrade` got on a node. `packages`: during their installation. */
-export type UpgradeBegun = 'packages' | 'standby';
+/** How far an interrupted `relais upgrade` got on a node. `packages`: during their installation. `closed`: it shows the maintenance page. */
+export type UpgradeBegun = 'packages' | 'standby' | 'closed';
 
 export const upgradeBegun = defineFact<UpgradeBegun | undefined>({
   name: 'upgrade-begun',
-  ask: look('print -e $ARGV[1] ? "packages" : "standby" if -e $ARGV[0]', upgradeMarker, installMarker),
-  read: ({ stdout }) => (['packages', 'standby'] as const).find((word) => word === stdout.trim()),
+  ask: look(
+    'print -e $ARGV[2] ? "closed" : !-e $ARGV[0] ? "" : -e $ARGV[1] ? "packages" : "standby"',
+    ...[upgradeMarker, installMarker, upgradeMark],
+  ),
+  read: ({ stdout }) => (['packages', 'standby', 'closed'] as const).find((word) => word === stdout.trim()),
 });
 
 export interface ChangedFile {

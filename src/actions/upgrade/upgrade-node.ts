@@ -1,18 +1,42 @@
 /** Upgrades Debian's packages on one node, which is in standby during that time. */
 
 import { type Command, script, withTimeout } from '../../command/command.ts';
+import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
 import { daemonUnits } from '../../facts/cluster-units.ts';
-import { installMarker, upgradeMarker } from '../../facts/packages.ts';
+import { installMarker, upgradeMark, upgradeMarker } from '../../facts/packages.ts';
+import { ofHardware } from '../../facts/setup/of-machine.ts';
 import type { Host } from '../../hosts/host.ts';
-import { aptScript, awaitApt } from '../../plan/elements/packages.ts';
-import { runStep, StepFailed } from '../../progress/run-step.ts';
-import type { WorkContext } from './work-step.ts';
+import { awaitApt } from '../../plan/elements/packages.ts';
+import { StepFailed } from '../../progress/run-step.ts';
+import { enginesOf } from '../../subjects/database-engines.ts';
+import { isHeld, unitsInCluster } from '../../subjects/updates/updates.ts';
+import type { WorkContext } from '../planned-work/work-step.ts';
+import { aptOptions, lastOf, runApt, upgradeAll } from './packages.ts';
+import { changesFile } from './restore-point.ts';
+
+export interface DataChange {
+  /** An engine for one of its databases. `new`: a database. `accounts`: of an engine. `unknown`: apt was cut off. */
+  readonly kind: 'mariadb' | 'postgresql' | 'new' | 'accounts' | 'file' | 'unknown';
+  readonly name: string;
+}
+
+export const readChanges = async (host: Host): Promise<readonly DataChange[]> => {
+  const text = Buffer.from((await host.read(changesFile)) ?? []).toString();
+  const lines = text.matchAll(/^(mariadb|postgresql|new|accounts|file|unknown)\t(.*)$/gm);
+  return [...lines].map(([, kind, name = '']) => ({ kind: kind as DataChange['kind'], name }));
+};
 
 export interface Upgradable {
   readonly node: string;
   /** Names of packages that have a newer version, sorted. */
   readonly packages: readonly string[];
+  /** The installed ones among them, but for the sources of the kernel, the cluster and its database. */
+  readonly applications: readonly string[];
+  /** What the scripts of packages have changed in this node's copies, and not yet in the real data. */
+  readonly changes: readonly DataChange[];
+  /** Its visitors get the maintenance page of an earlier upgrade. */
+  readonly isClosed: boolean;
   /** `begun`: relais was interrupted during an upgrade of this node, and has set its standby. */
   readonly upgrade: 'begun' | 'not begun';
   /** Because of earlier upgrades. This one may need a reboot, too. */
@@ -44,30 +68,28 @@ export const findOutdated = `find_outdated() {
   done | grep -Fx "$(printf '%s\\n' "$@")" | sort -u | grep .
 }`;
 
-const options = '-q -y -o DPkg::Lock::Timeout=300 -o Dpkg::Use-Pty=0';
-
 const lookScript = `${needsReboot}
 ${findOutdated}
 (${awaitApt}) >&2 || exit
-apt-get ${options} update >/dev/null || exit
-found=$(apt-get ${options} --simulate --with-new-pkgs upgrade) || exit
+apt-get ${aptOptions} update >/dev/null || exit
+found=$(apt-get ${aptOptions} --simulate --with-new-pkgs upgrade) || exit
 echo "$found" | sed -n 's/^Inst \\([^ ]*\\).*/package \\1/p'
+echo "$found" | sed -n 's/^Inst \\([^ ]*\\) \\[.*/\\1/p' | while read -r name; do
+  echo "source $name $(dpkg-query --show --showformat '\${source:Package}\\n' "$name" | head -n 1)"
+done
 [ -z "$(dpkg --audit)" ] && [ ! -e "$2" ] || echo unfinished
 [ ! -e "$1" ] || echo begun
+[ ! -e ${upgradeMark} ] || echo closed
 ! needs_reboot || echo reboot
 shift 2
 find_outdated "$@" | sed 's/^/outdated /'`;
 
 /**
  * Updates apt's package lists first.
- * @param units that the cluster starts and stops
  * @throws StepFailed when apt fails, HostError when the host is lost
  */
-export const lookForUpgrades = async (
-  host: Host,
-  units: readonly string[],
-  signal?: AbortSignal,
-): Promise<Upgradable> => {
+export const lookForUpgrades = async (host: Host, config: ClusterConfig, signal?: AbortSignal): Promise<Upgradable> => {
+  const units = [...unitsInCluster(config), ...databaseUnits(config)];
   const asked = withTimeout(script(lookScript, upgradeMarker, installMarker, ...units), 10 * 60_000);
   const { exitCode, stdout, stderr } = await host.run(asked, { signal });
   if (exitCode !== 0)
@@ -83,8 +105,15 @@ export const lookForUpgrades = async (
   const named = (word: string): readonly string[] =>
     lines.flatMap((line) => (line.startsWith(`${word} `) ? [line.slice(word.length + 1)] : []));
   const packages = named('package');
+  const sources = Map.groupBy(named('source'), (line) => line.split(' ')[1]);
+  const applications = [...sources.values()]
+    .map((same) => same.map((line) => line.split(' ')[0] ?? ''))
+    .filter((names) => !names.some((name) => isHeld(config, name) || ofHardware.test(name)));
   return {
     node: host.name,
+    applications: applications.flat().toSorted(),
+    changes: await readChanges(host),
+    isClosed: lines.includes('closed'),
     packages: (packages.length === 0 && lines.includes('unfinished') ? ['dpkg --configure -a'] : packages).toSorted(),
     upgrade: lines.includes('begun') ? 'begun' : 'not begun',
     reboot: lines.includes('reboot') ? 'needed' : 'not needed',
@@ -92,36 +121,31 @@ export const lookForUpgrades = async (
   };
 };
 
-const lastOf = (text: string): string => text.trim().split('\n').slice(-5).join('\n');
-
-/** Keeps configuration files that an admin has changed. needrestart(1) restarts services that use old libraries. */
-const inside = `export DEBIAN_FRONTEND=noninteractive NEEDRESTART_MODE=a LC_ALL=C.UTF-8
-dpkg --configure -a || exit
-: > ${installMarker}
-apt-get ${options} -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold --with-new-pkgs upgrade || {
-  code=$?
-  dpkg --audit | grep -q . || rm -f ${installMarker}
-  exit $code
-}
-rm -f ${installMarker}`;
-
 export const countOf = ({ length }: Upgradable['packages']): string => `${length} package${length === 1 ? '' : 's'}`;
 
-export const upgradePackages = (host: Host, { packages }: Upgradable, { report }: WorkContext): Promise<void> =>
-  runStep(report, { id: `${host.name}/packages`, title: `upgrade ${countOf(packages)} on ${host.name}` }, async () => {
-    const { exitCode, stderr } = await host.run(withTimeout(script(aptScript(inside)), 60 * 60_000), {
-      onLine: (text) => report({ kind: 'line', id: `${host.name}/packages`, text }),
-    });
-    if (exitCode === 0) return;
-    throw new StepFailed(
-      fault('upgrade/packages-failed', {
-        host: host.name,
-        message: `apt could not upgrade all packages on ${host.name}. This node stays in standby. The other nodes serve, and were not changed after it.`,
-        remedy: `Fix it on that node: dpkg --configure -a; apt-get -f install. To continue: relais upgrade`,
-        detail: lastOf(stderr),
-      }),
-    );
+/** @param apart the packages whose scripts get copies of the data */
+export const upgradePackages = (
+  host: Host,
+  { packages }: Upgradable,
+  apart: readonly string[],
+  on: WorkContext,
+): Promise<void> => {
+  const failure = fault('upgrade/packages-failed', {
+    host: host.name,
+    message: `apt could not upgrade all packages on ${host.name}. This node stays in standby. The other nodes serve, and were not changed after it.`,
+    remedy: [
+      'Fix the error below on that node. To continue: relais upgrade',
+      ...(apart.length > 0 && enginesOf(on.config).length > 0
+        ? ['The scripts had a copy of the database, and no network. To give them both, type there: dpkg --configure -a']
+        : ['If packages are incomplete, type there: dpkg --configure -a; apt-get -f install']),
+    ].join('\n'),
   });
+  return runApt(host, `upgrade ${countOf(packages)} on ${host.name}`, upgradeAll(on.config, apart), failure, on);
+};
+
+/** The units that run the database servers. */
+export const databaseUnits = (config: ClusterConfig): readonly string[] =>
+  enginesOf(config).flatMap(({ units }) => units.slice(0, 1));
 
 /** Also starts daemons that their package has stopped. The servers are stopped in standby, and need no restart. */
 const restartScript = `${findOutdated}

@@ -1,0 +1,87 @@
+/** The runs of apt in an upgrade and in its undo. Each continues when the connection is lost. */
+import { type Command, script, withTimeout } from '../../command/command.ts';
+import { programText } from '../../command/program-text.ts';
+import { quote } from '../../command/quote.ts';
+import { runPaths } from '../../command/run-paths.ts';
+import type { ClusterConfig } from '../../config/cluster-config.ts';
+import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
+import { installMarker } from '../../facts/packages.ts';
+import type { Host } from '../../hosts/host.ts';
+import { aptScript, emptyDatabasesText } from '../../plan/elements/packages.ts';
+import { runStep, StepFailed } from '../../progress/run-step.ts';
+import { enginesOf } from '../../subjects/database-engines.ts';
+import type { WorkContext } from '../planned-work/work-step.ts';
+import { changesFile, packagesFolder } from './restore-point.ts';
+
+export const aptOptions = '-q -y -o DPkg::Lock::Timeout=300 -o Dpkg::Use-Pty=0';
+
+/** Configuration files that an admin has changed stay. The marker says `yes` while the scripts must not reach the data. */
+const start = `export DEBIAN_FRONTEND=noninteractive NEEDRESTART_MODE=l LC_ALL=C.UTF-8
+marker=${installMarker}
+apt="apt-get ${aptOptions} -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold"
+add="$apt install --no-remove"
+trap 'dpkg --audit | grep -q . || rm -f "$marker"' EXIT
+cd /`;
+
+/** While a volume's copy is locked, it does not follow the volume: volume/bound/spare.py. So only the scripts change it. */
+const withApart = (config: ClusterConfig, lines: string): string => {
+  const engines = enginesOf(config).map(({ name }) => name);
+  const inner = `${start}
+changes=${changesFile} engines="${engines.join(' ')}"
+empty_databases=${quote(emptyDatabasesText)}
+on_copies=${quote(programText(import.meta.url, './on-copies.sh'))}
+${programText(import.meta.url, './apart.sh')}
+${lines}`;
+  return `set -- sh -c ${quote(inner)} relais "$@"
+for folder in ${runPaths.volumes}/*/; do [ ! -d "$folder" ] || set -- flock --close "$folder/plain.lock" "$@"; done
+exec "$@"`;
+};
+
+/** The database and the cluster come last, and outside: their scripts restart the real servers. needrestart(1) restarts the rest. */
+const inStandby = `if grep -qs yes "$marker"; then apart dpkg --configure -a; else dpkg --configure -a; fi || exit
+if [ $# -gt 0 ]; then
+  $add --only-upgrade --download-only "$@" || exit
+  echo yes >"$marker" && sync "$marker" && apart $add --only-upgrade "$@" || exit
+fi
+: >"$marker"
+NEEDRESTART_MODE=a $apt --with-new-pkgs upgrade`;
+
+const lasting = (inside: string, ...names: readonly string[]): Command =>
+  withTimeout(script(aptScript(inside), ...names), 60 * 60_000);
+
+/** The scripts of `applications` get copies of the data. */
+export const upgradeAll = (config: ClusterConfig, applications: readonly string[]): Command =>
+  lasting(withApart(config, inStandby), ...applications);
+
+export const download = (names: readonly string[]): Command =>
+  lasting(`${start}\ndpkg --audit | grep -q . || $add --only-upgrade --download-only "$@"`, ...names);
+
+/** Only these packages, whose scripts get the real data. */
+export const upgradeInPlace = (names: readonly string[]): Command =>
+  lasting(`${start}\n: >"$marker"\ndpkg --configure -a && $add --only-upgrade "$@"`, ...names);
+
+/** dpkg also replaces a package that is half installed, which apt would try to finish first. */
+export const downgrade = (config: ClusterConfig, files: readonly string[]): Command =>
+  lasting(
+    withApart(
+      config,
+      `echo yes >"$marker" && sync "$marker" &&
+  apart sh -c 'dpkg --force-confdef --force-confold --unpack "$@" && dpkg --force-confdef --force-confold --configure -a' relais "$@"`,
+    ),
+    ...files.map((file) => `${packagesFolder}/${file}`),
+  );
+
+export const lastOf = (text: string): string => text.trim().split('\n').slice(-5).join('\n');
+
+/** @param failure gets the last lines of apt as its detail */
+export const runApt = (
+  host: Host,
+  title: string,
+  what: Command,
+  failure: Diagnostic,
+  { report }: Pick<WorkContext, 'report'>,
+): Promise<void> =>
+  runStep(report, { id: `${host.name}/packages`, title }, async (onLine) => {
+    const { exitCode, stderr } = await host.run(what, { onLine });
+    if (exitCode !== 0) throw new StepFailed({ ...failure, detail: lastOf(stderr) });
+  });

@@ -1,0 +1,1 @@
+"""Keeps what `relais upgrade --undo` needs. relais sends these modules with each command."""
