@@ -18,6 +18,7 @@ export const runPaths = {
 
   // Servers
   jobs: '/run/relais-jobs',
+  setup: '/run/relais-setup',
   stacks: '/run/relais-stacks',
   visitors: '/run/relais-visitors',
   workers: '/run/relais-workers',

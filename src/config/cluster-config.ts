@@ -41,6 +41,8 @@ export interface ClusterConfig {
   readonly metrics?: 'textfile';
   /** `unattended`: Debian upgrades the cluster's packages automatically. Absent: relais upgrade does it. */
   readonly updates?: 'unattended';
+  /** `manual`: only `relais level` copies changes to the spares. */
+  readonly level?: 'manual';
   /** Paths and packages by which the nodes are not compared, both with `*`, and the word `firewall`. */
   readonly mayDiffer?: readonly string[];
   /** IDs of objects from others that relais may take over. */

@@ -37,3 +37,7 @@ export const exemptOf = ({ mayDiffer = [], services, pacemaker }: ClusterConfig)
     ]),
   ],
 });
+
+/** Whether the spares take changes by themselves. */
+export const isLevelledAutomatically = ({ level, nodes, services }: ClusterConfig): boolean =>
+  level !== 'manual' && nodes.length > 1 && services.length > 0;

@@ -32,6 +32,7 @@ const files: readonly File[] = [
     adopt: ['web-ip'],
     metrics: 'textfile',
     updates: 'unattended',
+    level: 'manual',
     'pause-jobs': true,
     accept: ['split-brain'],
     mayDiffer: ['/etc/munin', 'munin-node'],

@@ -89,6 +89,7 @@ export const makeConfig = (
     ...(providers.length > 0 && { providers }),
     metrics: content.metrics,
     updates: content.updates,
+    level: content.level,
     mayDiffer: content.mayDiffer,
     accept: content.accept,
     adopt: content.adopt,

@@ -41,6 +41,11 @@ export const upkeepFields = {
     'Lets unattended-upgrades and needrestart update and restart Corosync, Pacemaker, sbd and the database, on all nodes and at any time. Default: updates wait for relais upgrade, which updates one node after the other.',
     'unattended',
   ).optional(),
+  level: described(
+    z.enum(['manual']),
+    'Packages, settings and accounts reach the other nodes only by relais level. Default: a spare takes the changes of the active node within a minute.',
+    'manual',
+  ).optional(),
 };
 
 /** In a service, after its server. */

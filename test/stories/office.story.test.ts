@@ -122,7 +122,48 @@ const spareRefuses: StoryEvent = {
     const [, command = ''] = /To set them aside: relais (.*)/.exec(await readAll('level', '--yes')) ?? [];
     expect(await on(spare, 'cat "$1"', file)).toContain('Allow from localhost 127.0.0.1');
     await readAll(...command.split(' '), '--yes');
-    await on(spare, 'systemctl reload apache2');
+    await lookUntil(async () => expect((await status()).verdict).toBe('green'), limitMs);
+  },
+};
+
+const byColleague = `set -e
+DEBIAN_FRONTEND=noninteractive apt-get -qq install --no-install-recommends php-bcmath >/dev/null
+echo "\\$conf['title'] = 'Our wiki';" >>/etc/dokuwiki/local.php
+useradd --create-home --groups www-data partner; echo partner:secret1 | chpasswd
+runuser -u partner -- sh -c 'umask 077; mkdir ~/.ssh; cp /dev/stdin ~/.ssh/authorized_keys' </home/git/.ssh/authorized_keys
+printf '#!/bin/sh\\nexec sleep infinity\\n' >/usr/local/bin/bell; chmod +x /usr/local/bin/bell
+printf '[Service]\\nExecStart=/usr/local/bin/bell\\n[Install]\\nWantedBy=multi-user.target\\n' >/etc/systemd/system/bell.service
+systemctl --quiet enable --now bell`;
+
+const describeServer = `php -m | grep bcmath; id partner; getent shadow partner | cut -d : -f 2; systemctl is-active bell
+systemctl is-enabled bell; sha256sum /etc/dokuwiki/*.php /home/partner/.ssh/*; ls -ld /home/partner/.ssh | cut -c -10; true`;
+
+/** Nobody types relais. */
+const colleague: StoryEvent = {
+  name: 'a colleague changes the server',
+  happen: async (scene) => {
+    const [{ on, remedyFor, status }, { active, spare }] = [scene.admin, await scene.roles()];
+    await on(active, byColleague);
+    const wanted = await on(active, describeServer);
+    expect(wanted).toMatch(/^bcmath\n.*www-data.*\n\$.*\nactive\nenabled\n/);
+    await lookUntil(async () => expect(await on(spare, describeServer)).toBe(wanted), limitMs);
+
+    // The server that has the mistake has not read it yet.
+    const file = '/etc/dokuwiki/apache.conf';
+    const good = await on(
+      active,
+      `cp -a $1 /root/good; cat $1; sed -i 's/Allow from all/Allow from localhost/I' $1`,
+      file,
+    );
+    expect(await remedyFor(`${spare} went back to what it had, because http`)).toContain('relais level');
+    expect(await on(spare, 'cat "$1"', file)).toBe(good);
+    await on(active, 'cp -a /root/good "$1"', file);
+
+    await on(spare, 'usermod --shell /bin/sh git');
+    await on(active, 'usermod --shell /bin/dash git; userdel partner');
+    await remedyFor('have both changed this, in different ways: the account git.');
+    expect(await on(spare, 'getent passwd git partner; true')).toMatch(/^git:.*:\/bin\/sh\s*$/);
+    for (const node of scene.nodes) await on(node, 'usermod --shell /usr/bin/git-shell git');
     await lookUntil(async () => expect((await status()).verdict).toBe('green'), limitMs);
   },
 };
@@ -153,4 +194,4 @@ const upgrade: StoryEvent = {
   },
 };
 
-tell(site, [oneServer, twin, move, powerCut, slowStart, spareRefuses, upgrade]);
+tell(site, [oneServer, twin, move, powerCut, slowStart, spareRefuses, colleague, upgrade]);

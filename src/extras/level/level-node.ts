@@ -1,7 +1,6 @@
 /** Gives a node what another one has beyond relais.yaml. Nothing is deleted, and no package is removed. */
 
 import { command, script, withTimeout } from '../../command/command.ts';
-import { programText } from '../../command/program-text.ts';
 import { exemptOf } from '../../config/exempt.ts';
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
 import { readOrigin } from '../../facts/setup/origin.ts';
@@ -14,6 +13,7 @@ import {
   setupDetails,
 } from '../../facts/setup/setup.ts';
 import { StepFailed } from '../../progress/run-step.ts';
+import { reloadText } from '../../subjects/setup/follow.ts';
 import { emptyNewFolders, rememberSecond, settleSecond } from '../twin/copy/copy-commands.ts';
 import { timedServices, withoutNetwork } from '../twin/copy/copy-plan.ts';
 import { guardFile } from '../twin/copy/cron-guard.ts';
@@ -114,10 +114,8 @@ export const levelMember = async (
     { whole: jobs.length > 0 ? [guardFile] : [], isKept: () => true },
     steps,
   );
-  const changed = new Set(
-    [...now.copied, ...now.removed].flatMap((path) => /^\/etc\/([\w-]+)\//.exec(path)?.[1] ?? []),
-  );
-  await steps.run('reload PHP and the web server', reload([...changed]));
+  const changed = [...now.copied, ...now.removed].flatMap((path) => /^\/etc\/([\w-]+)\//.exec(path)?.[1] ?? []);
+  await steps.run('reload PHP and the web server', reload([...new Set(changed)]));
   // A program of the source's image counts as the admin's from now on: origin.pl.
   const programs = work.only.filter((name) => /^\/(opt|usr\/local\/[^/]+)\/[^/]+$/.test(name));
   if (programs.length > 0)
@@ -170,8 +168,6 @@ export const levelNewNode = async (work: Levelling): Promise<readonly Diagnostic
   const ofMachine = leftWithMachine(source.name, target.name, { machine: lackedOf(own, bare), bound: [] });
   return [...notes, ...ofMachine, ...left, ...(await bringFirewall(work, now, steps))];
 };
-
-const reloadText = programText(import.meta.url, './reload.sh');
 
 const reload = (folders: readonly string[]) => withTimeout(script(reloadText, ...folders), 3_600_000);
 

@@ -64,7 +64,7 @@ export const isNamedIn = (patterns: readonly string[], { kind, name }: Pick<Lack
   patterns.some((each) => new RegExp(`^${expressionOf(each)}(/|$)`, 's').test(kind === 'firewall' ? kind : name));
 
 /** Modules also count when they have come with another package. */
-const isModule = (name: string): boolean => /^(php[\d.]*-|libapache2-mod-|libnginx-mod-)/.test(name);
+export const modules = /^(php[\d.]*-|libapache2-mod-|libnginx-mod-)/;
 
 export const isForEachMachine = (name: string): boolean => ofHardware.test(name) || ofNetwork.test(name);
 
@@ -115,7 +115,7 @@ export const lackedBy = (target: Setup, source: Setup, mayDiffer: readonly strin
       .filter((name) => !installed.has(name) && !isForEachMachine(name))
       .filter(
         (name) =>
-          isModule(name) ||
+          modules.test(name) ||
           (name === saslPackage && mainCf in source.own) ||
           (chosen.has(name) && !usualPackages.test(name)),
       )

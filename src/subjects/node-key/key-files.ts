@@ -4,6 +4,7 @@ import { type Command, script } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { serviceWithDoor } from '../../config/door.ts';
+import { isLevelledAutomatically } from '../../config/exempt.ts';
 import { volumesOf } from '../../config/mirrored-folders.ts';
 import type { Place } from '../../diagnostic/diagnostic.ts';
 import { phpPlace } from '../sessions/php-place.ts';
@@ -23,4 +24,5 @@ export const placeOf = (config: ClusterConfig): Place | undefined =>
   config.services.flatMap(({ valkey }) => valkey ?? [])[0] ??
   stackValkeysOf(config)[0]?.place ??
   volumesOf(config)[0]?.place ??
-  serviceWithDoor(config)?.address.place;
+  serviceWithDoor(config)?.address.place ??
+  (isLevelledAutomatically(config) ? config.place : undefined);

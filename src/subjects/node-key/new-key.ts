@@ -27,14 +27,14 @@ export const newKeys: NewKeys = {
     if (origin === undefined) return [];
     return [
       replaceKeys({
-        title: 'the key for sessions and Valkey',
+        title: 'the key between the nodes',
         origin,
         folder: keyFolder,
         trusted: 'node.pem',
         make: makeKey,
         machines: config.nodes.map(({ name }) => ({ node: name, files: keyFiles, reload: [restartLinks(config)] })),
         awaitLinks,
-        effect: 'the copies of sessions and Valkey change their key',
+        effect: 'the copies between the nodes change their key',
       }),
     ];
   },

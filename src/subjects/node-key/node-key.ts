@@ -1,4 +1,4 @@
-/** A key that all nodes have in common: the copies of sessions and Valkey's data, and the tunnel between two places, encrypt with it, and accept nobody without it. */
+/** A key that all nodes have in common: the copies of settings, sessions and Valkey's data, and the tunnel between two places, encrypt with it, and accept nobody without it. */
 import type { Element } from '../../plan/element.ts';
 import { emptyInventory } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
@@ -7,7 +7,7 @@ import { newKeys } from './new-key.ts';
 
 export const nodeKey: Subject = {
   name: 'node-key',
-  title: 'encrypted replication of sessions and Valkey',
+  title: 'encrypted copies between the nodes',
   packages: (config) => (placeOf(config) === undefined ? [] : ['openssl']),
   elements: (config, { name: node }): readonly Element[] => {
     const origin = placeOf(config);
@@ -15,7 +15,7 @@ export const nodeKey: Subject = {
     return [
       {
         ...{ kind: 'shared', node, origin, folder, sha256: '' },
-        title: 'the key with which the nodes copy sessions and Valkey’s data',
+        title: 'the key between the nodes',
         files: keyFiles,
         purpose: 'nodes',
         make: makeKey(folder),

@@ -9,6 +9,7 @@ import { setupProgram, setupSettings } from '../../facts/setup/setup.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
 import { assistants, emptyInventory } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
+import { followElements, followOpenings } from './follow.ts';
 import { status } from './status.ts';
 
 /** For a new version of Python. */
@@ -42,8 +43,8 @@ WantedBy=timers.target
 export const setup: Subject = {
   name: 'setup',
   title: '[packages, settings and pages from outside relais.yaml](daily-work.md#a-spare-that-has-everything)',
-  elements: (config, { name: node }): readonly Element[] => {
-    const origin = config.place;
+  elements: (config, own): readonly Element[] => {
+    const [origin, node] = [config.place, own.name];
     const file = (path: string, content: string, mode = 0o644): FileElement => {
       return { kind: 'file', node, path, content, mode, owner: 'root:root', of: 'systemd', origin };
     };
@@ -54,9 +55,11 @@ export const setup: Subject = {
       file('/etc/systemd/system/relais-setup.service', service),
       file('/etc/systemd/system/relais-setup.timer', timer),
       { kind: 'unit', node, unit: 'relais-setup.timer', enabled: true, active: true, origin },
+      ...followElements(config, own),
     ];
   },
-  inventory: () => ({ ...emptyInventory, units: assistants('relais-setup.*') }),
+  openings: followOpenings,
+  inventory: () => ({ ...emptyInventory, units: assistants('relais-setup*') }),
   beforeMove: 'nothing',
   newKeys: 'nothing',
   standalone: { summary: 'they stay', parts: () => [] },

@@ -21,7 +21,7 @@ const heldPackages = [
   'lib(cib|crmcluster|crmcommon|crmservice|lrmd|pacemaker|pe-rules|pe-status|stonithd)[0-9]',
 ];
 
-const heldOf = (config: ClusterConfig): readonly string[] => [
+export const heldOf = (config: ClusterConfig): readonly string[] => [
   ...heldPackages,
   ...enginesOf(config).flatMap((engine) => engine.heldPackages ?? []),
 ];

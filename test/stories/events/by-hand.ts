@@ -12,13 +12,13 @@ rm /var/www/town/old-news.txt
 echo '7 4 * * * /usr/bin/true' | crontab -
 ln -sf /usr/share/zoneinfo/Europe/Paris /etc/localtime`;
 
-/** Only the node that serves is changed. */
+/** Only the node that serves is changed, and the spare does not follow by itself meanwhile. */
 export const changedByHand: StoryEvent = {
   name: 'change by hand',
   happen: async (scene) => {
     const { on, relais, status } = scene.admin;
     const { active, spare } = await scene.roles();
-    await on(active, change);
+    await on(active, `systemctl stop relais-setup-send.timer relais-setup-send.service\n${change}`);
     const { verdict, findings } = await status();
     const { message = '', remedy = '' } = findings.find(({ code }) => code === 'status/spare-differs') ?? {};
     expect(verdict).toBe('yellow');
@@ -27,6 +27,7 @@ export const changedByHand: StoryEvent = {
     );
     const [, typed = ''] = /: relais (level .*)/.exec(remedy) ?? [];
     await scene.unnoticed(() => relais(...typed.split(' '), '--yes'));
+    await on(active, 'systemctl start relais-setup-send.timer');
     expect(await on(spare, describe)).toBe(await on(active, describe));
     expect(await on(spare, 'crontab -l')).toContain('only-beside');
     expect(await on(spare, 'cat /var/lib/relais-level.kept-*/var/www/town/old-news.txt')).toContain('last year');

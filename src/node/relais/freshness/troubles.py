@@ -11,7 +11,7 @@ from typing import NamedTuple
 from relais.freshness.notes import STATE, read_or_nothing
 from relais.freshness.overdue import find_overdue
 from relais.system.files import write_file
-from relais.system.paths import APPLY_LOCK, DATABASE, PROGRAMS, VISITORS, address_started, server_state
+from relais.system.paths import APPLY_LOCK, DATABASE, PROGRAMS, SETUP, VISITORS, address_started, server_state
 from relais.system.process import Failed, attempt
 
 MORE = "For details, run: relais status"
@@ -49,6 +49,7 @@ def find_troubles() -> Iterator[Trouble]:
         alert = f"Visitors who come to {host} may get no answer: {fault}. {MORE}"
         yield Trouble("door", alert, f"Visitors who come to {host} are served again.")
     yield from find_takeover_troubles(host)
+    yield from find_drift(host)
     yield from find_table_troubles(host)
     yield from find_unlogged_tables(host)
 
@@ -69,6 +70,14 @@ def find_takeover_troubles(host: str) -> Iterator[Trouble]:
         for node, site in re.findall(r"(?m)^refused \d+ (\S+) \w+://([^/\s]+)", answers):
             alert = f"{node} refuses visitors of {site}, whom {host} serves. {MORE}"
             yield Trouble(f"refused {node} {site}", alert, f"{node} and {host} no longer differ for {site}.")
+
+
+def find_drift(host: str) -> Iterator[Trouble]:
+    """The list is out of date on a node that has lost the address."""
+    if glob.glob(address_started("*")):
+        for node, left in json.loads(read_or_nothing(f"{SETUP}/left") or "{}").items():
+            alert = f"{node} has not taken changes that were made on {host}, such as {left[0]['keys'][0]}. {MORE}"
+            yield Trouble(f"drift {node}", alert)
 
 
 def find_table_troubles(host: str) -> Iterator[Trouble]:

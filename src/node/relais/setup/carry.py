@@ -20,7 +20,7 @@ from typing import Any
 
 from relais.contracts.carry import FileRow, KeepOrder, LookOrder, PackOrder
 from relais.setup.machine import ROOT
-from relais.system.process import PIPE, Options, run, start
+from relais.system.process import PIPE, Failed, Options, Stream, run, start
 
 
 def as_list(paths: Iterable[str]) -> bytes:
@@ -79,34 +79,40 @@ def look(order: LookOrder) -> None:
 
 
 def pack(order: PackOrder) -> None:
+    # 1: a file has changed while it was read. relais status will name it.
+    sys.exit(code if (code := pack_into(order, None)) > 1 else 0)
+
+
+def pack_into(order: PackOrder, output: Stream) -> int:
+    """Returns the exit code of tar."""
     named = [*order["paths"], *(path for top in order["whole"] for path in files_below(top))]
     paths = {path for path in named if os.path.lexists(ROOT + path)}
     above = {path[:at] for path in paths for at, sign in enumerate(path) if sign == "/" and at > 0}
     tar = ["tar", "--create", f"--directory={ROOT}/", "--sparse", "--acls", "--xattrs"]
     tar += ["--no-recursion", "--null", "--files-from=-"]
     listed = as_list(sorted(paths if order.get("isAlone") else paths.union(filter(is_folder, above))))
-    with start("ionice", "-c", "3", "nice", "-n", "19", *tar, stdin=PIPE) as packing:
+    with start("ionice", "-c", "3", "nice", "-n", "19", *tar, stdin=PIPE, stdout=output) as packing:
         packing.communicate(listed)
-    # 1: a file has changed while it was read. relais status will name it.
-    sys.exit(packing.returncode if packing.returncode > 1 else 0)
+    return packing.returncode
 
 
 def make_room(order: KeepOrder) -> None:
-    keep_files(order)
+    if kept := keep_files(order, "/var/lib/relais-level.kept"):
+        print(kept)
     for folder in sorted(filter(is_folder, order["removed"]), reverse=True):
         if not os.listdir(ROOT + folder) and not os.path.ismount(ROOT + folder):
             os.rmdir(ROOT + folder)
 
 
-def keep_files(order: KeepOrder) -> None:
-    """Looks again what is there. Nothing is removed before its copy is on the disk."""
+def keep_files(order: KeepOrder, prefix: str) -> str:
+    """Returns their folder, if any. It looks again what is there. Nothing is removed before its copy is on the disk."""
     there = [path for path in (*order["replaced"], *order["removed"]) if os.path.lexists(ROOT + path)]
     files = [path for path in there if not is_folder(path)]
     if not files:
-        return
+        return ""
     for path in filter(is_open, files):
-        sys.exit(f"a program has just opened {path}")
-    kept = f"{ROOT}/var/lib/relais-level.kept-{time.strftime('%F-%H%M%S')}"
+        raise Failed(f"a program has just opened {path}")
+    kept = f"{ROOT}{prefix}-{time.strftime('%F-%H%M%S')}"
     while os.path.lexists(kept):
         kept += "+"
     os.mkdir(kept, 0o700)
@@ -115,7 +121,7 @@ def keep_files(order: KeepOrder) -> None:
     run("sync", "--file-system", kept)
     for path in set(order["removed"]).intersection(files):
         os.remove(ROOT + path)
-    print(kept[len(ROOT) :])
+    return kept[len(ROOT) :]
 
 
 def main() -> None:

@@ -57,6 +57,8 @@ VISITORS = "/run/relais-visitors"
 SITE_USERS_LOCK = "/run/relais-site-users.lock"
 # It exists while the servers may not have the stored sizes yet.
 SIZES_UNFINISHED = "/run/relais-sizes.unfinished"
+# What the other nodes have heard of changes here, and what they have `left`: setup/follow/exchange.py.
+SETUP = "/run/relais-setup"
 SETUP_CACHE = "/run/relais-setup.json"
 
 

@@ -63,7 +63,7 @@ def list_files(name: str) -> dict[str, str]:
 
 def copy_files(places: dict[str, str], tree: str) -> None:
     """/bin is a folder in a package, and a link on the machine."""
-    parents = set(map(os.path.dirname, places))
+    parents = {os.path.dirname(path) for path in places}
     folders = [path for path in places if path in parents or (os.path.isdir(path) and not os.path.islink(path))]
     for path in folders:
         os.makedirs(tree + path, exist_ok=True)

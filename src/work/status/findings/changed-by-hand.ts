@@ -45,7 +45,7 @@ export const changedFiles: Find = ({ config, answers }) =>
         place,
         host: name,
         message: `Changed on ${name} since the last finished apply: ${files.map(pathText).join(', ')}.`,
-        remedy: 'To see the difference: relais plan. To restore it: relais apply.',
+        remedy: `To see the difference: relais plan. To restore it: relais apply.\nNo other node gets this change, and the next apply ends it. To keep it, make it in ${config.file}, or in the site's conf: file next to that.`,
       }),
     ];
   });

@@ -7,8 +7,8 @@ reload() {
   systemctl is-active --quiet "$unit" || return 0
   "$@" >&2 && systemctl reload "$unit"
 }
-case " $* " in *' apache2 '* | *' php '*) reload apache2 apache2ctl -t || exit ;; esac
-case " $* " in *' nginx '*) reload nginx nginx -qt || exit ;; esac
+# A web server may include the settings of any program.
+[ $# = 0 ] || { reload apache2 apache2ctl -t && reload nginx nginx -qt; } || exit
 case " $* " in
   *' php '*)
     # relais's lines for the pool have to fit the copied ones.
@@ -18,4 +18,6 @@ case " $* " in
     done
     ;;
 esac
+# The nodes note what they have in common now.
+rm -f "$run_setup/sent"
 [ ! -x /usr/local/lib/relais/setup ] || /usr/local/lib/relais/setup refresh

@@ -1,0 +1,8 @@
+"""A spare follows the changes that people make on the node that serves. See docs/decisions/same-server.md
+
+state.py     what a node has, as a value for each key
+decide.py    which changes the spare takes, by what both had when they last met
+take.py      makes them there, and goes back if its pages stop working
+pages.py     asks those pages
+exchange.py  the two programs, and what they tell each other
+"""

@@ -1,0 +1,55 @@
+"""Which changes a spare takes from the node that serves."""
+
+import random
+import unittest
+
+from relais.setup.follow.decide import begin, decide, note_taken, settle
+from relais.setup.follow.state import State
+
+NUMBERS = {"account:partner": 1001, "group:partner": 1001, "account:rooms": 990}
+
+
+def state(values: dict[str, str], *skipped: str) -> State:
+    return State(debian="13", values=values, skipped=list(skipped), numbers=NUMBERS)
+
+
+def after(before: dict[str, str], own: dict[str, str], serving: dict[str, str], *skipped: str) -> tuple[object, object]:
+    return tuple(decide(state(own), state(serving, *skipped), begin(state(before), state(before))))
+
+
+class Follow(unittest.TestCase):
+    def test_takes_what_only_the_serving_node_has_changed(self) -> None:
+        before = {"/etc/a": "1", "/etc/b": "1", "/etc/c": "1", "/etc/d": "1"}
+        own = {**before, "/etc/c": "mine", "/etc/d": "mine", "/etc/mine": "1"}
+        serving = {"/etc/a": "2", "/etc/c": "1", "/etc/d": "theirs", "/etc/new": "1"}
+        self.assertEqual(after(before, own, serving), ({"/etc/a": "2", "/etc/b": None, "/etc/new": "1"}, ["/etc/d"]))
+
+    def test_removes_no_package_no_system_account_and_no_whole_folder(self) -> None:
+        kept = ("package:curl", "account:rooms", "group:partner", "/opt/gone/run", "/srv/large/a")
+        before = dict.fromkeys((*kept, "account:partner", "/opt/app/old", "/opt/app/run"), "1")
+        wanted, _ = after(before, before, {"/opt/app/run": "1", "/srv/large/b": "1"}, "/srv/large")
+        self.assertEqual(wanted, {"/opt/app/old": None, "account:partner": None})
+
+    def test_takes_only_people_from_a_node_that_it_has_never_met(self) -> None:
+        people = dict.fromkeys(("account:partner", "password:partner", "/home/partner/.ssh/authorized_keys"), "1")
+        own = state({"/etc/a": "1", "/etc/b": "1"})
+        serving = state({"/etc/a": "2", "/etc/c": "1", "account:rooms": "1", "package:curl": "chosen", **people})
+        self.assertEqual(tuple(decide(own, serving, begin(own, serving))), (people, []))
+
+    def test_no_edit_is_lost_whichever_node_serves(self) -> None:
+        for seed in range(300):
+            chance, nodes = random.Random(seed), [state({}), state({})]
+            agreed = begin(*nodes)
+            # Those that the other node has not had.
+            unseen: set[str] = set()
+            for edit in map(str, range(30)):
+                chance.choice(nodes)["values"][f"/etc/{chance.randrange(3)}"] = edit
+                unseen.add(edit)
+                if chance.random() < 0.5:
+                    own, serving = chance.sample(nodes, 2)
+                    wanted, _ = decide(own, serving, agreed := settle(own, serving, agreed))
+                    for key, value in wanted.items():
+                        self.assertNotIn(own["values"].get(key), unseen, seed)
+                        own["values"][key] = str(value)
+                        unseen.discard(str(value))
+                    agreed = settle(own, serving, note_taken(own, wanted, agreed))
