@@ -11,10 +11,11 @@ list_installed() {
 
 # ---- Applications that migrate their database when they are installed ----
 # unattended-upgrades would do that from either node, under the former code of the other one.
-sources=$(grep -ls /usr/share/dbconfig-common/dpkg/postinst "$RELAIS_ROOT"/var/lib/dpkg/info/*.postinst |
-  sed 's|.*/||; s/[.]postinst$//; s/:.*//')
+sources=$(cd "$RELAIS_ROOT/etc/dbconfig-common" 2>/dev/null && grep -rl "^dbc_install='true'" |
+  sed 's|/.*||; s/[.]conf$//')
 applications=$(list_installed | awk -v names="$sources" 'BEGIN { split(names, each); for (at in each) uses[each[at]] }
-  { source[$1] = $2 } $1 in uses { held[$2] } END { for (name in source) if (source[name] in held) print name }' | sort)
+  { source[$1] = $2 } $1 in uses || $2 in uses { held[$2] }
+  END { for (name in source) if (source[name] in held) print name }' | sort)
 list=/etc/apt/apt.conf.d/53relais-applications
 if [ -z "$applications" ]; then
   rm -f "$RELAIS_ROOT$list"

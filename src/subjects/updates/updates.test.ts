@@ -75,9 +75,10 @@ test.each([
   tool('dpkg-query', `printf '${installed.map((each) => `ii ${each}\\n`).join('')}rc sbd sbd\\n'`);
   tool('apt-cache', `shift; for name; do echo "$name:\n  ${policy(newer)}"; done; echo "$@" >${folder}/asked`);
   tool('due', `printf '%s ' "$1" >>${folder}/noted`);
-  for (const each of ['var/lib/apt/lists', 'var/lib/dpkg/info', 'etc/apt/apt.conf.d'])
+  for (const each of ['var/lib/apt/lists', 'etc/dbconfig-common/tix', 'etc/apt/apt.conf.d'])
     mkdirSync(path.join(folder, each), { recursive: true });
-  tool('var/lib/dpkg/info/tix.postinst', '. /usr/share/dbconfig-common/dpkg/postinst.mysql');
+  tool('etc/dbconfig-common/tix/default.conf', "dbc_install='true'");
+  tool('etc/dbconfig-common/apache2.conf', "dbc_install='false'");
   const at = new Date(Date.now() - daysOld * 86_400_000);
   utimesSync(path.join(folder, 'var/lib/apt/lists'), at, at);
   tool('held-updates', (fileNamed('held-updates') ?? '').replace('/usr/local/lib/relais/due', `${folder}/due`));
