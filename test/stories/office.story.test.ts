@@ -96,6 +96,19 @@ const powerCut: StoryEvent = {
   },
 };
 
+/** An apply may end the backups and the volume's watcher in the same second. */
+const snapshotKilled: StoryEvent = {
+  name: 'a snapshot is killed',
+  happen: async (scene) => {
+    const kill = `mkdir -p /run/fake; printf '#!/bin/sh\\n[ "$1" = create ] || exec %s "$@"\\nkill -9 $PPID\\n' "$(command -v dmsetup)" >/run/fake/dmsetup
+      chmod +x /run/fake/dmsetup; systemctl kill --kill-whom=main --signal=STOP relais-volume-web
+      PATH=/run/fake:$PATH /usr/local/lib/relais/volume snapshot web /run/fake/snapshot </dev/null
+      dmsetup info relais-web; systemctl kill --kill-whom=main --signal=KILL relais-volume-web`;
+    const { active } = await scene.roles();
+    await unnoticed(atAddress(scene), async () => expect(await scene.admin.on(active, kill)).toContain('SUSPENDED'));
+  },
+};
+
 /** As logrotate does each night. Redmine then starts again, here with half a minute's delay. */
 const slowStart: StoryEvent = {
   name: 'slow start',
@@ -194,4 +207,4 @@ const upgrade: StoryEvent = {
   },
 };
 
-tell(site, [oneServer, twin, move, powerCut, slowStart, spareRefuses, colleague, upgrade]);
+tell(site, [oneServer, twin, move, powerCut, snapshotKilled, slowStart, spareRefuses, colleague, upgrade]);

@@ -2,10 +2,11 @@
 
 import os
 import shutil
+import time
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 
-from relais.system.files import read_text, remove, sync_path, write_file
+from relais.system.files import read_text, remove, sync_path, touch, write_file
 from relais.system.process import Failed, run, succeeds
 from relais.volume.places import Volume
 
@@ -115,16 +116,32 @@ def snapshot(volume: Volume) -> Iterator[str]:
             loop, sectors = attach_loop(path), mapped_size(volume) // SECTOR
             table = f"0 {sectors} snapshot {loop} {attach_loop(changes)} N 64"
             # Writes wait meanwhile. If this process is killed, the watcher resumes them.
-            run("dmsetup", "suspend", volume.resource)
+            touch(volume.suspended_file)
             try:
+                run("dmsetup", "suspend", volume.resource)
                 run("dmsetup", "create", name, "--table", table)
             finally:
-                run("dmsetup", "resume", volume.resource)
+                resume(volume)
         yield mapped_device(volume, "snapshot")
         if "Invalid" in run("dmsetup", "status", name):
             raise Failed(f"More than an eighth of the volume {volume.name} has changed while it was read.")
     finally:
         end_snapshot(volume)
+
+
+def resume(volume: Volume) -> None:
+    run("dmsetup", "resume", volume.resource)
+    remove(volume.suspended_file)
+
+
+def keep_resumed(volume: Volume) -> None:
+    """For a thread of the watcher. All its other work may wait for the device."""
+    while True:
+        if os.path.exists(volume.suspended_file):
+            with suppress(OSError), volume.lock("table"):
+                if os.path.exists(volume.suspended_file):
+                    resume(volume)
+        time.sleep(1)
 
 
 def show_snapshot(volume: Volume, device: str, folder: str) -> None:

@@ -34,6 +34,8 @@ class Volume:
         self.mounted_file = f"{self.run}/mounted"
         # Has the folder in which a snapshot is mounted.
         self.shown_file = f"{self.run}/shown"
+        # While a snapshot begins, and no write passes.
+        self.suspended_file = f"{self.run}/suspended"
         os.makedirs(self.run, mode=0o700, exist_ok=True)
 
     def lock(self, what: str, *, waits: bool = True) -> AbstractContextManager[None]:

@@ -55,6 +55,7 @@ class Watcher:
         signal.set_wakeup_fd(bell)
         holder = threading.Thread(target=self.hold.run, daemon=True)
         holder.start()
+        threading.Thread(target=disks.keep_resumed, args=(self.volume,), daemon=True).start()
         while holder.is_alive() and not self.is_stopping and not self.inputs.has_changed():
             self.look()
             events = [self.events.stdout.fileno()] if self.events and self.events.stdout else []
