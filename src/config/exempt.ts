@@ -38,6 +38,14 @@ export const exemptOf = ({ mayDiffer = [], services, pacemaker }: ClusterConfig)
   ],
 });
 
-/** Whether the spares take changes by themselves. */
-export const isLevelledAutomatically = ({ level, nodes, services }: ClusterConfig): boolean =>
-  level !== 'manual' && nodes.length > 1 && services.length > 0;
+/** Whether the spares take changes by themselves. Static pages and stacks use nothing else of a node. */
+export const isLevelledAutomatically = ({ level, nodes, services, backends }: ClusterConfig): boolean =>
+  level !== 'manual' &&
+  nodes.length > 1 &&
+  services.length > 0 &&
+  (services.some(({ ssh }) => ssh !== undefined) ||
+    [...services, ...backends].some(
+      ({ server }) =>
+        (server?.unit !== undefined && !server.compose) ||
+        server?.sites.some(({ conf, php, program, proxy, stack }) => !stack && (conf ?? php ?? program ?? proxy)),
+    ));

@@ -145,6 +145,7 @@ const shortTitle = (title: string): string => {
   if (site !== undefined) return `site ${site}`;
   if (/\brelais-current-.+\.service\b/.test(title)) return recordOfCurrentNodes;
   if (/relais[-/](ports|close-cluster-ports)\b/.test(title)) return closedPorts;
+  if (/relais-setup-(send|take)|\/relais\/follow\.json/.test(title)) return 'the copy of later changes to the spare';
   if (/relais-store\/|\/relais\/store$/.test(title)) return 'the store of the backups';
   return title.startsWith(authkeyPath) ? 'the key of the cluster' : title;
 };

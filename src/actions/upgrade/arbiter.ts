@@ -4,7 +4,6 @@ import { arbiterHost, type ClusterConfig } from '../../config/cluster-config.ts'
 import { fault } from '../../diagnostic/diagnostic.ts';
 import { openHosts } from '../../hosts/open-hosts.ts';
 import { StepFailed } from '../../progress/run-step.ts';
-import { isHeld } from '../../subjects/updates/updates.ts';
 import type { ActionContext } from '../action-context.ts';
 import { untilWell } from '../planned-work/leave-node.ts';
 import { mustRun, type WorkContext } from '../planned-work/work-step.ts';
@@ -18,14 +17,13 @@ const openArbiter = async ({ arbiter }: ClusterConfig, { signal, startHost }: Ac
 };
 
 /** Not a database server that the arbiter has for itself. */
-const isOfCluster = (config: ClusterConfig, name: string): boolean =>
-  /^(etcd|restic|galera-arbitrator)/.test(name) || (isHeld(config, name) && !/^(mariadb|galera|postgresql)/.test(name));
+const ofCluster = /^(corosync-qnetd|etcd|restic|galera-arbitrator)/;
 
 /** None where relais does not log in. `relais status` names an arbiter that is off. */
 export const lookAtArbiter = async (config: ClusterConfig, context: ActionContext): Promise<readonly string[]> => {
   await using open = await openArbiter(config, context);
   const found = open.host && (await lookForUpgrades(open.host, config, context.signal));
-  return found?.packages.filter((name) => isOfCluster(config, name)) ?? [];
+  return found?.packages.filter((name) => ofCluster.test(name)) ?? [];
 };
 
 /** A package does not know the units of relais that run its program. */

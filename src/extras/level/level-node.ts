@@ -9,11 +9,11 @@ import {
   isNamedIn,
   mainCf,
   readSetupDetails,
+  reloadText,
   type SetupDetails,
   setupDetails,
 } from '../../facts/setup/setup.ts';
 import { StepFailed } from '../../progress/run-step.ts';
-import { reloadText } from '../../subjects/setup/follow.ts';
 import { emptyNewFolders, rememberSecond, settleSecond } from '../twin/copy/copy-commands.ts';
 import { timedServices, withoutNetwork } from '../twin/copy/copy-plan.ts';
 import { guardFile } from '../twin/copy/cron-guard.ts';

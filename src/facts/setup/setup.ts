@@ -4,6 +4,7 @@ import { posix } from 'node:path';
 import * as z from 'zod';
 import { type Command, command, script, withStdin, withTimeout } from '../../command/command.ts';
 import { sentProgram } from '../../command/node-package.ts';
+import { programText } from '../../command/program-text.ts';
 import {
   etcSchema,
   folderDetailsSchema,
@@ -18,6 +19,9 @@ import { isSwitch, ofHardware, ofNetwork, ofNode, usualPackages } from './of-mac
 import { type OriginQuestion, originInput, originText } from './origin.ts';
 
 export const setupProgram = '/usr/local/lib/relais/setup';
+
+/** Lets programs read settings that were copied. */
+export const reloadText = programText(import.meta.url, './reload.sh');
 
 const summarySchema = z.object({ ...machineSchema.shape, ...etcSchema.shape, ...folderSummarySchema.shape });
 const detailsSchema = summarySchema.extend(folderDetailsSchema.shape);

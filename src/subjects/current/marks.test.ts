@@ -9,14 +9,14 @@ const service = {
   databases: [{ engine: 'mariadb' }, { engine: 'postgresql' }],
 } as unknown as Served;
 const site = (fields: Partial<SiteConfig>) => ({ serverName: 'a.test', ...fields }) as SiteConfig;
-const all = ['files', 'mariadb', 'postgresql'];
+const all = ['files', 'upgrade', 'mariadb', 'postgresql'];
 
 test.each<[string, Partial<SiteConfig>, readonly string[]]>([
   ['a static site', {}, []],
   ['a static site with uploads', { serverName: 'gallery.test' }, ['files']],
   ['PHP', { php: true }, all],
   ['a proxy', { proxy: 'http://localhost:3000' }, all],
-  ['a site with its own account', { php: true, user: 'a', databaseEngine: 'mariadb' }, ['files', 'mariadb']],
+  ['a site with its own account', { php: true, user: 'a', databaseEngine: 'mariadb' }, ['files', 'upgrade', 'mariadb']],
   ['a site in maintenance', { php: true, maintenance: {} }, []],
 ])('%s is refused only for the data that it may use', (_, fields, marks) => {
   expect(marksOf(service, site(fields))).toEqual(marks);

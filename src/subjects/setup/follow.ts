@@ -6,7 +6,7 @@ import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
 import { isLevelledAutomatically } from '../../config/exempt.ts';
 import type { settingsSchema } from '../../contracts/follow.ts';
 import { ofHardware, ofNetwork } from '../../facts/setup/of-machine.ts';
-import { expressionOf, modules } from '../../facts/setup/setup.ts';
+import { expressionOf, modules, reloadText } from '../../facts/setup/setup.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
 import { installApartScript } from '../../plan/elements/packages.ts';
 import { programFiles } from '../programs.ts';
@@ -14,8 +14,6 @@ import type { Subject } from '../subject.ts';
 import { heldOf } from '../updates/updates.ts';
 
 const port = 21_995;
-
-export const reloadText = programText(import.meta.url, './reload.sh');
 
 /** No page shows a mistake in the first ones, and a job would run on both nodes. */
 const manual = [
@@ -42,7 +40,7 @@ const settingsOf = (config: ClusterConfig, node: NodeConfig): z.output<typeof se
 
 const inBackground = 'Nice=15\nCPUWeight=10\nLogLevelMax=notice\nSyslogIdentifier=relais-setup\nSyslogLevel=warning';
 
-const unitsOf = (config: ClusterConfig, node: NodeConfig): Readonly<Record<string, string>> => ({
+const units: Readonly<Record<string, string>> = {
   'send.timer': `[Unit]
 Description=Looks twice a minute for changes that the other nodes should get
 
@@ -77,9 +75,7 @@ TriggerLimitIntervalSec=0
 WantedBy=sockets.target
 `,
   'take@.service': `[Unit]
-Description=Takes changed packages, settings and accounts from ${othersOf(config, node)
-    .map(({ name }) => name)
-    .join(' or ')}
+Description=Takes changed packages, settings and accounts from the node that serves
 CollectMode=inactive-or-failed
 
 [Service]
@@ -89,7 +85,7 @@ StandardOutput=journal
 StandardError=journal
 ${inBackground}
 `,
-});
+};
 
 export const followElements = (config: ClusterConfig, node: NodeConfig): readonly Element[] => {
   if (!isLevelledAutomatically(config)) return [];
@@ -105,9 +101,7 @@ export const followElements = (config: ClusterConfig, node: NodeConfig): readonl
       'setup-reload': `#!/bin/sh\n${reloadText}`,
     }),
     file('/etc/relais/follow.json', `${JSON.stringify(settingsOf(config, node), undefined, 2)}\n`),
-    ...Object.entries(unitsOf(config, node)).map(([name, text]) =>
-      file(`/etc/systemd/system/relais-setup-${name}`, text),
-    ),
+    ...Object.entries(units).map(([name, text]) => file(`/etc/systemd/system/relais-setup-${name}`, text)),
     ...['take.socket', 'send.timer'].map((name): Element => {
       return { kind: 'unit', ...about, unit: `relais-setup-${name}`, enabled: true, active: true };
     }),

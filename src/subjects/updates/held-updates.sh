@@ -24,7 +24,7 @@ else
     echo '// Made by relais: these migrate a database, so relais upgrade installs them. It goes when 52relais is gone.'
     echo "APT::Update::Post-Invoke { \"[ -e /etc/apt/apt.conf.d/52relais ] || rm -f $list\"; };"
     echo "$applications" | sed 's/[+.]/[&]/g; s/.*/Unattended-Upgrade::Package-Blacklist { "&$"; };/'
-  } >"$RELAIS_ROOT$list~" && mv "$RELAIS_ROOT$list~" "$RELAIS_ROOT$list"
+  } >"$RELAIS_ROOT$list~" && sync "$RELAIS_ROOT$list~" && mv "$RELAIS_ROOT$list~" "$RELAIS_ROOT$list"
 fi
 
 # ---- The reminders ----

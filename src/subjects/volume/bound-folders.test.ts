@@ -51,7 +51,7 @@ describe('the folders of a service', () => {
 
   it('keep the sites with programs from answering while they are missing', () => {
     const [web] = configOf().services;
-    expect(web?.server?.sites.map((site) => marksOf(web, site))).toEqual([['files', 'volume-web'], []]);
+    expect(web?.server?.sites.map((site) => marksOf(web, site))).toEqual([['files', 'volume-web', 'upgrade'], []]);
   });
 
   it('are backed up from their volume', () => {

@@ -274,7 +274,10 @@ test('an upgrade that was cut off is told with the command that goes on, and not
     );
   const packages = await statusOf(cutOff('standby', 'packages'), servedBy('lan-slave'));
   expect(codes(packages)).toEqual(['status/upgrade-cut-off']);
-  expect(packages.findings[0]).toMatchObject({ host: 'lan-master', remedy: 'To continue: relais upgrade' });
+  expect(packages.findings[0]).toMatchObject({
+    host: 'lan-master',
+    remedy: 'To continue: relais upgrade\nTo go back: relais upgrade --undo',
+  });
   expect(packages.findings[0]?.message).toBe(
     'The upgrade of lan-master did not finish: its packages are incomplete. It is in standby and serves nothing until then.',
   );

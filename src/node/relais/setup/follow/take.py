@@ -156,7 +156,8 @@ def unpack(paths: Collection[str], archive: str) -> None:
 
 def switch_units(units: Mapping[str, bool], *, is_needed: bool = True) -> None:
     for name, is_enabled in units.items():
-        run("systemctl", "enable" if is_enabled else "disable", "--now", "--", name, codes=(0,) if is_needed else (0, 1))
+        verb = "enable" if is_enabled else "disable"
+        run("systemctl", verb, "--now", "--", name, codes=(0,) if is_needed else (0, 1))
 
 
 def reload(paths: Collection[str], settings: Settings) -> None:
