@@ -49,7 +49,7 @@ const oneServer: StoryEvent = {
 const twin: StoryEvent = {
   name: 'twin',
   happen: async (scene) => {
-    const [{ relais, readAll, run, on }, { web1, web2, arbiter, addresses }] = [scene.admin, scene.network];
+    const [{ relais, readAll, on }, { web1, web2, arbiter, addresses }] = [scene.admin, scene.network];
     const readVersion = (): Promise<string> => on('web1', 'dpkg-query --show mariadb-server');
     const version = await readVersion();
     let output = '';
@@ -60,8 +60,15 @@ const twin: StoryEvent = {
     // The admin's logins are never held, so neither is a push to the node's own address while its folder moves.
     expect(failures.filter((each) => !/ push: .*(unpacker error|Read-only)/s.test(each))).toEqual([]);
     expect(await findMissing(atAddress(scene))).toEqual([]);
-    expect(/apt upgrades .*mariadb-server/s.test(output)).toBe(version !== (await readVersion()));
+    expect(/apt upgrades .*mariadb-server/s.test(output), output).toBe(version !== (await readVersion()));
     scene.nodes = ['web1', 'web2'];
+  },
+};
+
+const drill: StoryEvent = {
+  name: 'compare and drill',
+  happen: async (scene) => {
+    const [{ run }, { web1, web2 }] = [scene.admin, scene.network];
     await quickenStore(scene, '/var/lib/relais-store/clusters/git');
     // The spare's program has its database open, so it shows no newer bookings until it takes over.
     const { stdout: compared } = await run('twin', '--compare', web1, web2);
@@ -207,4 +214,4 @@ const upgrade: StoryEvent = {
   },
 };
 
-tell(site, [oneServer, twin, move, powerCut, snapshotKilled, slowStart, spareRefuses, colleague, upgrade]);
+tell(site, [oneServer, twin, drill, move, powerCut, snapshotKilled, slowStart, spareRefuses, colleague, upgrade]);
