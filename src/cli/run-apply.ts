@@ -225,7 +225,7 @@ const applyOnce = async (
     } else if (!(await tryWhatIsNew(plan, snapshot, mode, cliContext))) cliContext.exit(1);
     return 'ended';
   }
-  if (output !== 'json' && !isEmpty(plan)) cliContext.err(shownToApply(plan, options, cliContext));
+  if (!output.endsWith('json') && !isEmpty(plan)) cliContext.err(shownToApply(plan, options, cliContext));
   const shownAtMs = performance.now();
   if (!isEmpty(plan) && !(await mayApply(plan, file, consentOf(options), cliContext))) {
     if (output === 'json')

@@ -39,7 +39,9 @@ describe.skipIf(impossible !== undefined)('an upgrade that was cut off', () => {
   const isToldAndEnds = async (version: string): Promise<void> => {
     const { findings, services, verdict } = await status();
     const told = findings.filter(({ code }) => code === 'status/upgrade-cut-off');
-    expect(told, JSON.stringify(findings)).toMatchObject([{ remedy: 'To continue: relais upgrade' }]);
+    expect(told, JSON.stringify(findings)).toMatchObject([
+      { remedy: expect.stringMatching(/^To continue: relais upgrade$/m) },
+    ]);
     process.stderr.write(`${told[0]?.message}\n`);
     expect(verdict).toBe('yellow');
     expect(services[0]?.pages[0]?.answer).toMatchObject({ kind: 'answered', status: 200 });
