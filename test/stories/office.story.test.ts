@@ -126,6 +126,10 @@ const slowStart: StoryEvent = {
     await pause(45_000);
     await on(before.active, 'rm "$1"', delay);
     expect(await scene.roles()).toEqual(before);
+    const checks = `awk '$1 == "127.0.0.1" && $NF == "\\"relais\\""' /var/log/apache2/tickets-access.log | wc -l`;
+    const logged = await on(before.spare, checks);
+    await pause(12_000);
+    expect(await on(before.spare, checks)).toBe(logged);
   },
 };
 

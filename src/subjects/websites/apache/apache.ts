@@ -33,7 +33,7 @@ import { ownSiteFaults } from './own-site-faults.ts';
 import { passwordModules } from './password.ts';
 import { section } from './program-site.ts';
 import { withOwnPhp } from './user-site.ts';
-import { phpFpm, siteConf } from './virtual-host.ts';
+import { phpFpm, siteConf, withoutQuietLogs, withQuietLogs } from './virtual-host.ts';
 import { plainWildcards, wildcardElements, withoutWildcards } from './wildcard-hosts.ts';
 
 const etc = '/etc/apache2';
@@ -71,7 +71,7 @@ const elements = (context: ElementContext): readonly Element[] => {
       context,
       apache,
       (site) => siteConf(service, withoutWildcards(site), pemFile(apache, service), 'relais'),
-      withOwnPhp,
+      (text, site) => withQuietLogs(withOwnPhp(text, site), site),
     ),
     ...unknownNamesElements(context, apache, unknownNames),
     ...wildcardElements(context, apache),
@@ -90,8 +90,11 @@ const namesProgram = /^\s*(ProxyPass|SetHandler|ScriptAlias|WSGIScriptAlias|Pass
 
 const plainFiles = (context: ServerContext): readonly PlainFile[] => [
   rendered(serverFile, `${headOf('site')}${serverLines}${proxiesConf(context.server)}`),
-  ...plainSites(context, apache, (site) =>
-    siteConf(context.service, withoutWildcards(site), pemFile(apache, context.service, 'site'), 'site'),
+  ...plainSites(
+    context,
+    apache,
+    (site) => siteConf(context.service, withoutWildcards(site), pemFile(apache, context.service, 'site'), 'site'),
+    withoutQuietLogs,
   ),
   ...context.server.sites
     .filter(isGuarded)

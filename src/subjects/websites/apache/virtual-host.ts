@@ -44,6 +44,16 @@ export const siteConf = (service: Served, site: SiteConfig, pem: string, form: F
 const withoutHealthChecks = (site: SiteConfig): string =>
   `"expr=! (${peerAddress(site)} == '127.0.0.1' && %{HTTP_USER_AGENT} == '${healthUserAgent}')"`;
 
+/** For the admin's own virtual hosts. A log that has a condition keeps it. */
+export const withQuietLogs = (text: string, site: SiteConfig): string =>
+  text.replaceAll(
+    /^[ \t]*CustomLog(?:[ \t]+(?:"(?:[^"\\\n]|\\.)*"|[^\s"\\]+)){2}(?=[ \t]*\r?$)/gim,
+    (line) => `${line} ${withoutHealthChecks(site)}`,
+  );
+
+export const withoutQuietLogs = (text: string, site: SiteConfig): string =>
+  text.replaceAll(` ${withoutHealthChecks(site)}`, '');
+
 const virtualHost = (port: number, site: SiteConfig, answer: readonly string[], form: Form): string => {
   const { serverName, aliases } = site;
   const lines = [

@@ -64,6 +64,15 @@ it('takes its lines out again, whatever the name of a volume', () => {
   expect([marked.includes('volume-my-web'), asBrought(marked)]).toEqual([true, text]);
 });
 
+it('keeps health checks out of the admin’s logs, unless these have a condition', () => {
+  const logs = ['/a.log', '/b.log main buffer=4k', 'off', '/c.log main if=$own'];
+  const text = `server {\n${logs.map((each) => `  access_log ${each};\n`).join('')}}`;
+  expect(ownSiteConf(text).match(/(?<=^ {2}access_log ).*(?=;)/gm)).toEqual([
+    ...['/a.log "combined" if=$relais_logged', '/b.log main buffer=4k if=$relais_logged', ...logs.slice(2)],
+  ]);
+  expect(asBrought(ownSiteConf(text))).toBe(text);
+});
+
 it('knows on which line a statement begins, and what stands in it', () => {
   const [, , second] = readBlocks(own);
   expect(second).toMatchObject({ words: ['server'], line: 4 });

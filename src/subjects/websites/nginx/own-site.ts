@@ -56,7 +56,16 @@ export const ownSiteConf = (
     ])
     .toSorted((one, other) => other.at - one.at)
     .reduce((done, { at, text: added }) => `${done.slice(0, at)} ${added}${done.slice(at)}`, text)
-    .replaceAll(sharedSockets, (socket) => (site.user === undefined ? socket : phpSocketOf(site)));
+    .replaceAll(sharedSockets, (socket) => (site.user === undefined ? socket : phpSocketOf(site)))
+    .replaceAll(ownLog, (line, more) =>
+      form !== 'relais' || line.includes('if=') ? line : `${line}${more ? '' : usualFormat}${withoutHealthChecks}`,
+    );
+
+/** With the words after its path. */
+const ownLog = /^[ \t]*access_log[ \t]+(?!off\b)[^\s;"'#]+((?:[ \t]+[^\s;"'#]+)*)(?=[ \t]*;)/gm;
+
+/** A condition needs a format before it. The quotes tell this one from the admin's. */
+const [usualFormat, withoutHealthChecks] = [' "combined"', ' if=$relais_logged'];
 
 type OwnSite = Limited & Pick<SiteConfig, 'user' | 'isAlone'>;
 
@@ -105,6 +114,8 @@ export const asBrought = (text: string): string =>
   [phpIsHidden('relais'), refuseHidden('relais'), refuseHiddenPath('relais'), nginxCount, ownLinksOnly].reduce(
     (written, added) => written.replaceAll(` ${added}`, ''),
     text
+      .replaceAll(`${usualFormat}${withoutHealthChecks}`, '')
+      .replaceAll(withoutHealthChecks, '')
       .replaceAll(/\/run\/site-php\/[\w.-]+\.sock/g, '/run/php/php-fpm.sock')
       .replaceAll(
         / (include \/etc\/nginx\/relais\/(server|header)\.conf|client_max_body_size 1g);| if \(-e \$relais_(queue-php[\w.-]*|behind\/[\w.-]+)\) \{[^}]*\}/g,
