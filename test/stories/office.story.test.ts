@@ -151,15 +151,15 @@ const spareRefuses: StoryEvent = {
 };
 
 const byColleague = `set -e
-DEBIAN_FRONTEND=noninteractive apt-get -qq install --no-install-recommends php-bcmath >/dev/null
+DEBIAN_FRONTEND=noninteractive apt-get -qq install --no-install-recommends php-gmp >/dev/null
 echo "\\$conf['title'] = 'Our wiki';" >>/etc/dokuwiki/local.php
 useradd --create-home --groups www-data partner; echo partner:secret1 | chpasswd
-runuser -u partner -- sh -c 'umask 077; mkdir ~/.ssh; cp /dev/stdin ~/.ssh/authorized_keys' </home/git/.ssh/authorized_keys
+runuser -u partner -- sh -c 'umask 077; mkdir ~/.ssh; cat >~/.ssh/authorized_keys' </home/git/.ssh/authorized_keys
 printf '#!/bin/sh\\nexec sleep infinity\\n' >/usr/local/bin/bell; chmod +x /usr/local/bin/bell
 printf '[Service]\\nExecStart=/usr/local/bin/bell\\n[Install]\\nWantedBy=multi-user.target\\n' >/etc/systemd/system/bell.service
 systemctl --quiet enable --now bell`;
 
-const describeServer = `php -m | grep bcmath; id partner; getent shadow partner | cut -d : -f 2; systemctl is-active bell
+const describeServer = `php -m | grep gmp; id partner; getent shadow partner | cut -d : -f 2; systemctl is-active bell
 systemctl is-enabled bell; sha256sum /etc/dokuwiki/*.php /home/partner/.ssh/*; ls -ld /home/partner/.ssh | cut -c -10; true`;
 
 /** Nobody types relais. */
@@ -169,7 +169,7 @@ const colleague: StoryEvent = {
     const [{ on, remedyFor, status }, { active, spare }] = [scene.admin, await scene.roles()];
     await on(active, byColleague);
     const wanted = await on(active, describeServer);
-    expect(wanted).toMatch(/^bcmath\n.*www-data.*\n\$.*\nactive\nenabled\n/);
+    expect(wanted).toMatch(/^gmp\n.*www-data.*\n\$.*\nactive\nenabled\n/);
     await lookUntil(async () => expect(await on(spare, describeServer)).toBe(wanted), limitMs);
 
     // The server that has the mistake has not read it yet.
