@@ -33,6 +33,16 @@ it('names the line that answers by https without a certificate', () => {
   ]);
 });
 
+it('names a site without https next to one of the admin that has it', () => {
+  const both = nginx.replace('} } } }', '}, hr.test: { root: ./hr } } } }').replace('tls: own', 'ports: [443]');
+  const secured = 'server { listen 443 ssl; ssl_certificate /etc/a.pem; }';
+  expect(find(both, secured)).toEqual([expect.stringMatching(/^site\/no-https 5: tls: auto/)]);
+  expect([find(both.replace('ports: [443]', 'tls: own'), secured), find(both, 'server { listen 80; }')]).toEqual([
+    [],
+    [],
+  ]);
+});
+
 it('names lines without a virtual host, which would belong to no site or to all', () => {
   expect(find(apache, '# Nextcloud\nAlias /cloud /srv/cloud\n<Directory /srv/cloud>\n</Directory>')).toEqual([
     'site/no-virtual-host 2: <VirtualHost *:80> and, on the next line, ServerName a.test. Write after them: </VirtualHost>',

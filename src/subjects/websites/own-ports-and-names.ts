@@ -54,7 +54,22 @@ export const ownPorts = (service: ServiceConfig, textOf: ReadText): readonly Fou
 const unlisted = (service: ServiceConfig, read: ReadDirectives): readonly Diagnostic[] => [
   ...unlistedPorts(service, read),
   ...unlistedNames(service, read),
+  ...withoutHttps(service, read),
 ];
+
+/** The web server answers https for such a name with one of the admin's own sites. */
+const withoutHttps = (service: ServiceConfig, read: ReadDirectives): readonly Diagnostic[] => {
+  if (service.tls !== undefined || portsIn(service, read).every(({ value }) => value !== '443')) return [];
+  return (service.server?.sites ?? []).flatMap(({ conf, serverName, place }) =>
+    conf === undefined
+      ? warning('site/no-https', {
+          place,
+          message: `${serverName} has no certificate, so https://${serverName}/ leads to another site.`,
+          remedy: `Write next to the address of ${service.name}: tls: auto, or tls: own in a private network. A conf: keeps its certificate.`,
+        })
+      : [],
+  );
+};
 
 /** relais does not open them unasked: the firewall may be all that protects such a port. */
 const unlistedPorts = (service: ServiceConfig, read: ReadDirectives): readonly Diagnostic[] => {

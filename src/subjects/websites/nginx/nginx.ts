@@ -61,7 +61,11 @@ const elements = (context: ElementContext): readonly Element[] => {
       context,
       nginx,
       (site) => siteConf(service, site, pemFile(nginx, service, 'relais'), 'relais'),
-      (text, site) => ownSiteConf(text, site, 'relais', (hasProgram) => marksOf(service, site, { text, hasProgram })),
+      (own, site) => {
+        // An admin who has lost the file copies it from a node.
+        const text = own.includes(serverFile('relais')) ? asBrought(own) : own;
+        return ownSiteConf(text, site, 'relais', (hasProgram) => marksOf(service, site, { text, hasProgram }));
+      },
     ),
   ];
 };
