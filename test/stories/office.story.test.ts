@@ -83,7 +83,6 @@ const drill: StoryEvent = {
 const move: StoryEvent = {
   name: 'move',
   happen: async (scene) => {
-    scene.addresses = [scene.network.addresses[0]];
     const text = readFileSync(path.join(scene.folder, 'relais.yaml'), 'utf8');
     writeFiles(scene.folder, { 'relais.yaml': text.replace(/^ +prefer: .*\n/m, '') });
     await unnoticed(atAddress(scene), async () => {
@@ -218,4 +217,14 @@ const upgrade: StoryEvent = {
   },
 };
 
-tell(site, [oneServer, twin, drill, move, powerCut, snapshotKilled, slowStart, spareRefuses, colleague, upgrade]);
+/** The DNS names the new address by then, also for a story that begins with this event. */
+const afterDns = (event: StoryEvent): StoryEvent => ({
+  ...event,
+  happen: (scene) => {
+    scene.addresses = [scene.network.addresses[0]];
+    return event.happen(scene);
+  },
+});
+
+const later = [move, powerCut, snapshotKilled, slowStart, spareRefuses, colleague, upgrade];
+tell(site, [oneServer, twin, drill, ...later.map(afterDns)]);

@@ -34,9 +34,9 @@ const ofPackages: readonly Explanation[] = [
       /^\+ file \/etc\/apache2\/((mods|conf)-enabled\/(?!site|relais)[\w-]+\.(load|conf)|sites-enabled\/000-default\.conf)$/,
   },
   {
-    why: 'units that Debian starts with their packages: the logging daemon of cluster-glue, PHP and its sessions',
+    why: 'units that Debian starts with their packages: the logging daemon of cluster-glue, PHP and its sessions, e2fsprogs',
     lines:
-      /^\+ (unit |file \/etc\/systemd\/system\/[\w.-]+\.wants\/)(logd\.service|php[\d.]+-fpm\.service|phpsessionclean\.timer)$/,
+      /^\+ (unit |file \/etc\/systemd\/system\/[\w.-]+\.wants\/)(logd\.service|php[\d.]+-fpm\.service|phpsessionclean\.timer|e2scrub_\w+\.\w+)$/,
   },
 ];
 
