@@ -22,7 +22,7 @@ const ofCluster = /^(corosync-qnetd|etcd|restic|galera-arbitrator)/;
 /** None where relais does not log in. `relais status` names an arbiter that is off. */
 export const lookAtArbiter = async (config: ClusterConfig, context: ActionContext): Promise<readonly string[]> => {
   await using open = await openArbiter(config, context);
-  const found = open.host && (await lookForUpgrades(open.host, config, context.signal));
+  const found = open.host && (await lookForUpgrades(open.host, config, 'new', context.signal));
   return found?.packages.filter((name) => ofCluster.test(name)) ?? [];
 };
 

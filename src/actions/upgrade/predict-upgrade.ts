@@ -49,7 +49,7 @@ export const predictUpgrade = async (
           if (between.length > 0)
             return { kind: 'refused', diagnostics: between.map((each) => ({ ...each, severity: 'error' })) };
           const [nodes, arbiter] = await Promise.all([
-            upgradables({ config, hosts }, before, context),
+            upgradables({ config, hosts }, before, 'new', context),
             keepArbiter ? [] : lookAtArbiter(config, context),
           ]);
           const unfit = nodes.length + arbiter.length === 0 ? [] : checkCluster(config, before, nodes);
@@ -83,10 +83,11 @@ export const predictUpgrade = async (
 export const upgradables = async (
   { config, hosts }: Pick<WorkContext, 'config' | 'hosts'>,
   { services }: ClusterStatus,
+  lists: 'new' | 'known',
   { signal }: ActionContext,
 ): Promise<readonly Upgradable[]> => {
   const found = await Promise.all(
-    config.nodes.map(({ name }) => lookForUpgrades(hostOf({ hosts }, name), config, signal)),
+    config.nodes.map(({ name }) => lookForUpgrades(hostOf({ hosts }, name), config, lists, signal)),
   );
   const served = (node: string): number => services.filter(({ carriers }) => carriers.includes(node)).length;
   return found

@@ -71,7 +71,7 @@ export const findOutdated = `find_outdated() {
 const lookScript = `${needsReboot}
 ${findOutdated}
 (${awaitApt}) >&2 || exit
-apt-get ${aptOptions} update >/dev/null || exit
+[ "$3" = known ] || apt-get ${aptOptions} update >/dev/null || exit
 found=$(apt-get ${aptOptions} --simulate --with-new-pkgs upgrade) || exit
 echo "$found" | sed -n 's/^Inst \\([^ ]*\\).*/package \\1/p'
 echo "$found" | sed -n 's/^Inst \\([^ ]*\\) \\[.*/\\1/p' | while read -r name; do
@@ -81,16 +81,21 @@ done
 [ ! -e "$1" ] || echo begun
 [ ! -e ${upgradeMark} ] || echo closed
 ! needs_reboot || echo reboot
-shift 2
+shift 3
 find_outdated "$@" | sed 's/^/outdated /'`;
 
 /**
- * Updates apt's package lists first.
+ * @param lists `known`: as at the last look, so that nothing comes that the admin has not seen
  * @throws StepFailed when apt fails, HostError when the host is lost
  */
-export const lookForUpgrades = async (host: Host, config: ClusterConfig, signal?: AbortSignal): Promise<Upgradable> => {
+export const lookForUpgrades = async (
+  host: Host,
+  config: ClusterConfig,
+  lists: 'new' | 'known',
+  signal?: AbortSignal,
+): Promise<Upgradable> => {
   const units = [...unitsInCluster(config), ...databaseUnits(config)];
-  const asked = withTimeout(script(lookScript, upgradeMarker, installMarker, ...units), 10 * 60_000);
+  const asked = withTimeout(script(lookScript, upgradeMarker, installMarker, lists, ...units), 10 * 60_000);
   const { exitCode, stdout, stderr } = await host.run(asked, { signal });
   if (exitCode !== 0)
     throw new StepFailed(

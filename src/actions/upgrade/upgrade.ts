@@ -125,7 +125,7 @@ const upgradeCluster = async (
   const [reached, costs]: [Reached, ReturnType<typeof countMoveCosts>] = [{ nodes: new Map() }, countMoveCosts(on)];
   const ended = await outcomeOf(
     async () => {
-      const found = await upgradables(on, on.before, context);
+      const found = await upgradables(on, on.before, 'known', context);
       const [unfit] = found.length + arbiter.length === 0 ? [] : checkCluster(on.config, on.before, found);
       if (unfit !== undefined) throw new StepFailed(unfit);
       for (const { node, packages } of found) reached.nodes.set(node, { node, packages, outcome: 'not reached' });
@@ -192,6 +192,8 @@ const upgradeNodes = async (
       // The node that serves then has the new packages already, and needs what their scripts do to the data.
       const apart = isLast && serves ? [] : each.applications;
       waiting.push({ node, packages, outcome: await upgradeInStandby(each, apart, on, context) });
+      // The node that serves may have begun to fail.
+      if (found.every(({ isClosed }) => !isClosed)) await untilWell(on, context);
       changes.push(...(await readChanges(hostOf(on, node))));
       if (isLast || changes.length === 0) await resumeWaiting();
     });
@@ -218,7 +220,7 @@ const mustGoUnnoticed = async (node: string, { config, hosts }: WorkContext, con
   );
 };
 
-/** With its reboot. Throws if the node that serves has begun to fail meanwhile. */
+/** With its reboot. */
 const upgradeInStandby = async (
   found: Upgradable,
   apart: readonly string[],
@@ -251,7 +253,6 @@ const upgradeInStandby = async (
     );
     await awaitMember(node, on, context);
   }
-  await untilWell(on, context);
   return isRebooted ? 'upgraded and rebooted' : 'upgraded';
 };
 

@@ -26,7 +26,9 @@ export const siteLines = (
       `        ${plain(site.name)}:`,
       line(10, `conf: ${plain(`./${confs.get(site)}`)}`, `from ${site.files.join(', ')}`),
       ...(accounts.has(site.name)
-        ? [line(10, 'php: yes', 'it gets its own account and php-fpm, in place of www-data')]
+        ? server.sharedSettings === undefined
+          ? [line(10, 'php: yes', 'it gets its own account and php-fpm, in place of www-data')]
+          : ['          php: yes', line(10, 'user: www-data', `as now: it may need ${server.sharedSettings}`)]
         : []),
       ...(site === sites[0] && sites.length > 1 ? [`          ${defaultSiteLine}`] : []),
       ...(site.aliases.length === 0 ? [] : [`          aliases: [${site.aliases.map(plain).join(', ')}]`]),

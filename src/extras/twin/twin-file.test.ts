@@ -322,9 +322,10 @@ it('gives PHP sites their own accounts, unless something else of www-data works 
     encoded(`server { listen 80; server_name ${name}.test; root /var/www/${name};
   location ~ [.]php$ { include snippets/fastcgi-php.conf; fastcgi_pass unix:/run/php/php8.4-fpm.sock; } }`),
   ];
-  const sitesOf = (jobs: readonly (readonly string[])[]) => {
+  const sitesOf = (jobs: readonly (readonly string[])[], sharedSettings: typeof jobs = []) => {
     const server = serverOf({
       machine: [['system', 'my-server', 'Debian GNU/Linux 13 (trixie)', 'debian', '13', 'x86_64']],
+      sharedSettings,
       web: [['server', 'nginx', '1.26.3', 'active'], site('shop'), site('blog')],
       php: [
         ['runs', '8.4', 'fpm', 'active'],
@@ -339,5 +340,6 @@ it('gives PHP sites their own accounts, unless something else of www-data works 
     return ownedSites(config ?? { services: [] }).map(({ user }) => user);
   };
   expect(sitesOf([]).toSorted()).toEqual(['site_blog_test', 'site_shop_test']);
+  expect(sitesOf([], [['/etc/shop/settings.php']])).toEqual([]);
   expect(sitesOf([['job', '/etc/cron.d/shop', 'www-data', '@daily', 'php /var/www/shop/cron.php', '']])).toEqual([]);
 });

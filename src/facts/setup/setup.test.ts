@@ -113,6 +113,12 @@ describe.skipIf(!hasPython)('a spare', () => {
     expect(lacks(spare, serving)).toEqual(['/etc/town/name']);
     serving.run('refresh');
     expect(lacks(spare, serving)).toEqual(['/opt/large differs', '/etc/town/name']);
+    spare.write({ ...large, '/etc/town/name': 'new' });
+    for (const text of ['', 'changed']) {
+      serving.write({ '/opt/large/7': text });
+      for (const each of [serving, spare]) each.run('refresh');
+      expect(lacks(spare, serving)).toEqual(text ? ['/opt/large differs'] : []);
+    }
   });
 });
 

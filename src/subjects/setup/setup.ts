@@ -30,11 +30,11 @@ LogLevelMax=notice
 `;
 
 const timer = `[Unit]
-Description=Reads large folders with programs and pages every few minutes
+Description=Reads large folders with programs and pages every ten minutes
 
 [Timer]
 OnActiveSec=30
-OnUnitInactiveSec=180
+OnUnitInactiveSec=600
 
 [Install]
 WantedBy=timers.target

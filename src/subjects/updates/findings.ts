@@ -88,6 +88,13 @@ export const isExplainedByRelease = ({ host, severity, code }: Diagnostic, all: 
   );
 };
 
+/** The errors of its maintenance page and the differences between the nodes have remedies that lead away from the upgrade. */
+export const isExplainedByUpgrade = ({ code }: Diagnostic, all: readonly Diagnostic[]): boolean => {
+  const begun = all.filter((each) => each.code === 'status/upgrade-cut-off');
+  if (/^status\/(spare-differs|only-on-spare|newer-on-spare)$/.test(code)) return begun.length > 0;
+  return /^status\/(error-page|visitors-get-errors)$/.test(code) && begun.some(({ severity }) => severity === 'error');
+};
+
 /** An apply would start what is half upgraded. */
 export const noReleaseUnderWay: Check = {
   id: 'release-under-way',

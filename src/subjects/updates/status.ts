@@ -3,7 +3,7 @@
 import type { FactValues } from '../../facts/fact.ts';
 import { releaseState } from '../../facts/releases.ts';
 import type { StatusPart } from '../status-part.ts';
-import { betweenReleases, isExplainedByRelease } from './findings.ts';
+import { betweenReleases, isExplainedByRelease, isExplainedByUpgrade } from './findings.ts';
 
 const facts = { release: releaseState };
 
@@ -14,7 +14,7 @@ declare module '../../work/status/observed.ts' {
 export const status: StatusPart = {
   facts,
   findings: { address: [betweenReleases] },
-  explains: isExplainedByRelease,
+  explains: (finding, all) => isExplainedByRelease(finding, all) || isExplainedByUpgrade(finding, all),
   meanings: {
     Nodes: [
       [

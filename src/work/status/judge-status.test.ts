@@ -282,6 +282,8 @@ test('an upgrade that was cut off is told with the command that goes on, and not
     'The upgrade of lan-master did not finish: its packages are incomplete. It is in standby and serves nothing until then.',
   );
   expect((await statusOf(cutOff('healthy', 'standby'))).findings[0]?.message).toContain('It still serves.');
+  const closed = await statusOf(cutOff('healthy', 'closed'), { ...servedBy('lan-master'), status: 503 } as PageAnswer);
+  expect([closed.verdict, codes(closed)]).toEqual(['red', ['status/upgrade-cut-off']]);
 });
 
 describe('a Pacemaker that does nothing more', () => {

@@ -1,6 +1,9 @@
 /** Users and groups, and mail. */
+
+import { script } from '../../../command/command.ts';
 import { programText } from '../../../command/program-text.ts';
 import { accountComment } from '../../../config/site-names.ts';
+import { defineFact } from '../../../facts/fact.ts';
 import { lookBy, numberOf } from './rows.ts';
 
 export interface User {
@@ -49,4 +52,14 @@ export const mail = lookBy('mail', programText(import.meta.url, './mail.pl'), (r
     settings: rows('setting', 2).map(([name = '', value = '']) => ({ name, value })),
     mailboxes: rows('mailbox', 2).map(([file = '', bytes = '']) => ({ file, bytes: numberOf(bytes) })),
   };
+});
+
+/** The first file with settings that only www-data may read, as `relais check` finds it: running-sites.sh. */
+export const sharedSettings = defineFact<string | undefined>({
+  name: 'shared-settings',
+  ask: script(
+    `find /etc /opt /srv /var/www -maxdepth 5 '(' -path /etc/apache2 -o -path /etc/nginx ')' -prune -o \\
+  -type f -group www-data ! -perm -004 '(' -path '/etc/*' -o ! -user www-data ')' -print -quit 2>/dev/null; true`,
+  ),
+  read: ({ stdout }) => stdout.split('\n')[0] || undefined,
 });

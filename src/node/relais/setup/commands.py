@@ -11,6 +11,7 @@ import json
 import os
 import stat
 import sys
+import time
 from contextlib import suppress
 from typing import NotRequired, TypedDict
 
@@ -43,6 +44,8 @@ class CachedFolder(TypedDict):
     mark: str | None
     version: NotRequired[str]
     programs: NotRequired[dict[str, str]]
+    # Of a large one, in seconds since 1970.
+    readAt: NotRequired[int]
 
 
 def summary(walk: Walk, most_names: int) -> dict[str, object]:
@@ -54,7 +57,8 @@ def summary(walk: Walk, most_names: int) -> dict[str, object]:
     lists = matching(*PACKAGE_LISTS, ORIGIN, "/etc/relais/setup.json", "/usr/local/*bin")
     programs = (each for top in programs_of_image(before.get("etc")) for each in walk.entries(top))
     version = version_of([*entries, *programs, *((path, os.lstat(ROOT + path)) for path in lists)])
-    etc: Etc = before["etc"] if before.get("version") == version else packages_and_settings(walk, entries)
+    is_same_setup = before.get("version") == version
+    etc: Etc = before["etc"] if is_same_setup else packages_and_settings(walk, entries)
     if is_refresh and text_of(ORIGIN_RECORD) != etc["record"]:
         replace(ORIGIN_RECORD, etc["record"])
     of_packages = functools.cache(packaged_files)
@@ -62,6 +66,11 @@ def summary(walk: Walk, most_names: int) -> dict[str, object]:
     for folder in walk.folders():
         known = folders[folder] = cached.get(folder, {"names": 0, "mark": None})
         if known["names"] > most_names and not is_refresh:
+            continue
+        began = int(time.time()) - 1
+        is_known = is_same_setup and known["names"] <= most_names and "readAt" in known
+        if is_known and not walk.has_changed(folder, known["readAt"]):
+            most_names -= known["names"]
             continue
         entries = list(itertools.islice(walk.entries(folder), most_names + 1))
         if len(entries) > most_names:
@@ -76,6 +85,8 @@ def summary(walk: Walk, most_names: int) -> dict[str, object]:
                 "mark": folder_mark(own),
                 "programs": marks_of_programs(own),
             }
+        if len(entries) > QUICK_NAMES:
+            folders[folder] = {**folders[folder], "readAt": began}
     if (cache := {"version": version, "etc": etc, "folders": folders}) != before:
         replace(SETUP_CACHE, json.dumps(cache))
     by_program = {path: known["programs"] for path, known in folders.items() if known.get("programs")}

@@ -4,6 +4,7 @@ import fnmatch
 import os
 import re
 import stat
+import time
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 
@@ -50,6 +51,15 @@ class Walk:
                 elif stat.S_IFMT(found.st_mode) in (stat.S_IFDIR, stat.S_IFREG, stat.S_IFLNK):
                     yield path, found
                     waiting.extend(f"{path}/{name}" for name in sorted(names))
+
+    def has_changed(self, top: str, since: int) -> bool:
+        """find(1) takes a tenth of the time of `entries`."""
+        from relais.system.process import attempt
+
+        found = attempt("find", ROOT + top, "-xdev", "-newerct", f"@{since}", "-printf", "/%P\\0")
+        inner = (os.fsdecode(each).rstrip("/") for each in found.stdout.split(b"\0")[:-1])
+        counted = (each for each in inner if not any(map(OF_PROGRAMS.fullmatch, each.split("/"))))
+        return found.code != 0 or since > time.time() or any(self.counts(top + each) for each in counted)
 
     def folders(self) -> list[str]:
         """Folders in a home count only if a site or a unit names them."""

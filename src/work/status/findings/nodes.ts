@@ -1,5 +1,5 @@
 /** Findings about single nodes: unreachable, offline, not started at boot, or not in the file. */
-import { type Diagnostic, type Place, warning } from '../../../diagnostic/diagnostic.ts';
+import { type Diagnostic, fault, type Place, warning } from '../../../diagnostic/diagnostic.ts';
 import { resumeCommand } from '../../../plan/maintenance-mode.ts';
 import { sinceText, type WorkUnderWay } from '../../lock/lock-holder.ts';
 import type { NodeState, NodeStatus } from '../cluster-status.ts';
@@ -96,7 +96,7 @@ const codes: Readonly<Partial<Record<NodeState, string>>> = {
 };
 
 const cutOffUpgrade = ({ name, state }: NodeStatus, begun: UpgradeBegun, place: Place | undefined): Diagnostic =>
-  warning('status/upgrade-cut-off', {
+  (begun === 'closed' ? fault : warning)('status/upgrade-cut-off', {
     place,
     host: name,
     message: `The upgrade of ${name} did not finish${begun === 'packages' ? ': its packages are incomplete' : ''}. ${
