@@ -129,8 +129,12 @@ export const startApplications = (hosts: readonly Host[], on: WorkContext, { sig
   runStep(on.report, { id: 'applications', title: 'wait until the applications answer' }, async (onLine) => {
     await Promise.all(hosts.map((host) => mustRun(host, reload)));
     const isOver = startDeadline(longestStartMs, hosts);
+    // On PostgreSQL's standby, a page that writes has errors.
+    const { services } = await lookAgain(on);
+    const isCarried = (service: string, { name }: Host) =>
+      services.some((each) => each.name === service && each.carriers.includes(name));
     for (const host of hosts)
-      for (const page of on.config.services.flatMap(pagesOf))
+      for (const page of on.config.services.filter(({ name }) => isCarried(name, host)).flatMap(pagesOf))
         for (let printed = ''; ; await pause(1000)) {
           const answer = await askAsHealthCheck(host, { ...page, ip: '127.0.0.1', answerMs: 60_000 });
           if (answer?.kind === 'answered' && answer.status < 500) break;

@@ -50,8 +50,16 @@ export const silentInstances: Find = ({ config, answers }, judged) => {
     const waitsForDatabase = (name: string): boolean =>
       config.services.some((one) => one.databases !== undefined && services.some(({ name }) => name === one.name)) &&
       databasesIn(judged).some((database) =>
-        database.nodes.some((each) => each.node === name && each.state !== 'ready'),
+        database.nodes.some(
+          ({ node, state }) => node === name && state !== 'ready' && !(state === 'standby' && lacksProgram(name)),
+        ),
       );
+    // A page that writes gives HTTP 500 on PostgreSQL's standby. 502 and 503 mean that its program is not there.
+    const lacksProgram = (name: string): boolean => {
+      const answer = answers.get(name);
+      const pages = answer?.kind === 'reached' ? [...(answer.pageAnswers?.values() ?? [])] : [];
+      return pages.some(({ status }) => status === 502 || status === 503);
+    };
     return nodes
       .filter(
         ({ name, attributes }) =>

@@ -21,9 +21,10 @@ systemctl daemon-reload
 sh -c "$mail" relais "$name" || exit
 [ ! -f /etc/aliases ] || ! command -v newaliases >/dev/null || newaliases
 # Services that came with the copied packages have started without their configuration.
-# An apply starts web servers and databases.
+# An apply starts web servers and databases. Others may fail until their database is here, so they start later, too.
 if [ ! -e /var/lib/pacemaker/cib/cib.xml ]; then
-  for service in $(systemctl list-units --type=service --state=running --plain --no-legend | cut -d ' ' -f 1); do
+  started=$(systemctl list-units --type=service --state=running,failed,activating --plain --no-legend)
+  for service in $(echo "$started" | cut -d ' ' -f 1); do
     case $service in
       php*-fpm.service) systemctl restart "$service" ;;
       postfix* | apache2.* | nginx.* | haproxy.* | lighttpd.* | caddy.* | mariadb* | mysql* | postgresql* | \
@@ -31,7 +32,9 @@ if [ ! -e /var/lib/pacemaker/cib/cib.xml ]; then
       *)
         package=$(dpkg-query --search "*/systemd/system/$(echo "$service" | sed 's/@.*/@.service/')" 2>/dev/null |
           sed 's/[:,].*//; q')
-        [ -z "$package" ] || grep -qxF -- "$package" /var/lib/before-copy/packages || systemctl restart "$service"
+        if [ -z "$package" ] || grep -qxF -- "$package" /var/lib/before-copy/packages; then continue; fi
+        systemctl restart "$service" 2>/dev/null
+        [ "$(systemctl is-enabled "$service")" != enabled ] || set -- "$@" "$service"
         ;;
     esac
   done

@@ -63,7 +63,9 @@ def find_takeover_troubles(host: str) -> Iterator[Trouble]:
         if not last or uptime_s - int(last[1]) > 10 or is_worked_on():
             continue
         name = path.removeprefix(server_state("")).removesuffix("-ready.seen")
-        if last[2] != "well" and uptime_s - int(last[3]) > UNFIT_S and not has_visitors:
+        # A page that writes has errors on PostgreSQL's standby.
+        is_excused = last[2] == "well" or (last[2] == "errors" and os.path.exists("/etc/patroni/config.yml"))
+        if not is_excused and uptime_s - int(last[3]) > UNFIT_S and not has_visitors:
             alert = f"{host} could not take over: {name} does not answer there as expected. {MORE}"
             yield Trouble(f"unfit {name}", alert, f"{name} answers on {host} again.")
         answers = read_or_nothing(f"{path.removesuffix('.seen')}.answers")
