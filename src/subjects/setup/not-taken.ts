@@ -40,7 +40,12 @@ export const describeLeft = (
   const named = why === 'conflict' ? keys.filter(isOfAccount) : why === 'manual' ? [] : keys;
   if (named.length === 0) return [];
   const list = firstOf(
-    named.map((key) => key.replace(/^member:(.*):/, '$1 in the group ').replace(/^(\w+):/, 'the $1 ')),
+    named.map((key) =>
+      key
+        .replace(/^member:(.*):/, '$1 in the group ')
+        .replace(/^password:/, 'the password of ')
+        .replace(/^(\w+):/, 'the $1 '),
+    ),
     6,
   );
   const level = `relais level${fileWord(file)}`;

@@ -86,7 +86,8 @@ def summary(walk: Walk, most_names: int) -> dict[str, object]:
                 "programs": marks_of_programs(own),
             }
         if len(entries) > QUICK_NAMES:
-            folders[folder] = {**folders[folder], "readAt": began}
+            folders[folder] = folders[folder].copy()
+            folders[folder]["readAt"] = began
     if (cache := {"version": version, "etc": etc, "folders": folders}) != before:
         replace(SETUP_CACHE, json.dumps(cache))
     by_program = {path: known["programs"] for path, known in folders.items() if known.get("programs")}

@@ -103,10 +103,11 @@ def record_file(node: str) -> str:
 # ---- On the node that serves ----
 def send(settings: Settings) -> None:
     """The timer starts it again, unless `sent` is newer than each path in `watched`: changed.sh."""
-    if not find_held([settings["address"]]) or is_busy() or set(pages.read_results().values()) - {"well"}:
+    if not find_held([settings["address"]]) or is_busy():
         return
-    with suppress(OSError):
-        take.go_back(settings)
+    take.go_back(settings)
+    if set(pages.read_results().values()) - {"well"}:
+        return
     touch(f"{SETUP}/sending")
     look = Look(settings)
     watched = look.list_watched()
