@@ -3,6 +3,7 @@
 import type { Command } from '../../command/command.ts';
 import { describeExit } from '../../command/command.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { causeIn } from '../../diagnostic/cause.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
 import { runCommands } from '../../hosts/run-commands.ts';
@@ -80,7 +81,7 @@ export const mustRun = async (host: Host, what: Command, signal?: AbortSignal): 
       host: host.name,
       message: `${program} failed on ${host.name} (${describeExit(exitCode)}).`,
       remedy: 'To see the current state: relais status',
-      detail: stderr.trim().split('\n').slice(-5).join('\n'),
+      detail: causeIn(stderr),
     }),
   );
 };

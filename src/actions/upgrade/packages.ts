@@ -1,9 +1,11 @@
 /** The runs of apt in an upgrade and in its undo. Each continues when the connection is lost. */
+
 import { type Command, script, withTimeout } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
 import { quote } from '../../command/quote.ts';
 import { runPaths } from '../../command/run-paths.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { causeOf } from '../../diagnostic/cause.ts';
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
 import { installMarker } from '../../facts/packages.ts';
 import type { Host } from '../../hosts/host.ts';
@@ -71,9 +73,7 @@ export const downgrade = (config: ClusterConfig, files: readonly string[]): Comm
     ...files.map((file) => `${packagesFolder}/${file}`),
   );
 
-export const lastOf = (text: string): string => text.trim().split('\n').slice(-5).join('\n');
-
-/** @param failure gets the last lines of apt as its detail */
+/** @param failure gets the cause as its detail */
 export const runApt = (
   host: Host,
   title: string,
@@ -82,6 +82,6 @@ export const runApt = (
   { report }: Pick<WorkContext, 'report'>,
 ): Promise<void> =>
   runStep(report, { id: `${host.name}/packages`, title }, async (onLine) => {
-    const { exitCode, stderr } = await host.run(what, { onLine });
-    if (exitCode !== 0) throw new StepFailed({ ...failure, detail: lastOf(stderr) });
+    const result = await host.run(what, { onLine });
+    if (result.exitCode !== 0) throw new StepFailed({ ...failure, detail: causeOf(result) });
   });

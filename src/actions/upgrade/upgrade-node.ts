@@ -2,6 +2,7 @@
 
 import { type Command, script, withTimeout } from '../../command/command.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { causeIn } from '../../diagnostic/cause.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
 import { daemonUnits } from '../../facts/cluster-units.ts';
 import { installMarker, upgradeMark, upgradeMarker } from '../../facts/packages.ts';
@@ -12,11 +13,11 @@ import { StepFailed } from '../../progress/run-step.ts';
 import { enginesOf } from '../../subjects/database-engines.ts';
 import { isHeld, unitsInCluster } from '../../subjects/updates/updates.ts';
 import type { WorkContext } from '../planned-work/work-step.ts';
-import { aptOptions, lastOf, runApt, upgradeAll } from './packages.ts';
+import { aptOptions, runApt, upgradeAll } from './packages.ts';
 import { changesFile } from './restore-point.ts';
 
 export interface DataChange {
-  /** An engine for one of its databases. `new`: a database. `accounts`: of an engine. `unknown`: apt was cut off. */
+  /** An engine for one of its databases. `new`: a database. `accounts`: of an engine. `unknown`: apt was cut off, or a copy could not be read. */
   readonly kind: 'mariadb' | 'postgresql' | 'new' | 'accounts' | 'file' | 'unknown';
   readonly name: string;
 }
@@ -103,7 +104,7 @@ export const lookForUpgrades = async (
         host: host.name,
         message: `apt on ${host.name} can't list the available upgrades.`,
         remedy: 'Fix its errors on that node: apt-get update; apt-get check. Then: relais upgrade',
-        detail: lastOf(stderr),
+        detail: causeIn(stderr),
       }),
     );
   const lines = stdout.split('\n');

@@ -11,6 +11,7 @@ import type { CommandResult } from '../../command/command.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { addressesOf, arbiterHost } from '../../config/cluster-config.ts';
 import { type PageQuery, pagesOf } from '../../config/pages.ts';
+import { causeIn } from '../../diagnostic/cause.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
 import { runCommands } from '../../hosts/run-commands.ts';
@@ -133,7 +134,7 @@ const runOne = async (
       host: on,
       message: `${on} could not ${title}. Visitors are still served by ${keep}.`,
       remedy: `Correct the cause, then continue: ${again}`,
-      detail: `${stdout}\n${stderr}`.trim().split('\n').slice(-8).join('\n'),
+      detail: causeIn(`${stdout}\n${stderr}`, 8),
     });
   const explainLoss = (error: unknown): never => {
     if (!(error instanceof HostError)) throw error;

@@ -4,6 +4,7 @@ import { type Command, script, withStdin, withTimeout } from '../../command/comm
 import { programText } from '../../command/program-text.ts';
 import { secret } from '../../command/secret.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { causeIn } from '../../diagnostic/cause.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
 import type { ReleaseStep } from '../../facts/releases.ts';
 import type { Host } from '../../hosts/host.ts';
@@ -108,7 +109,7 @@ const ask = async (host: Host, what: Command, { debian }: ReleaseStep, signal: A
       host: host.name,
       message: `apt on ${host.name} can't get the packages of Debian ${debian[1]}. Nothing was changed there.`,
       remedy: `Fix what it reports. Then: relais upgrade --release ${debian[1]}`,
-      detail: stderr.trim().split('\n').slice(-12).join('\n'),
+      detail: causeIn(stderr, 12),
     }),
   );
 };

@@ -7,6 +7,7 @@ import type { PageAsker } from '../../actions/page-asker.ts';
 import { lookAgain, type WorkContext } from '../../actions/planned-work/work-step.ts';
 import type { Command } from '../../command/command.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { causeOf } from '../../diagnostic/cause.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { type ReleaseState, type ReleaseStep, releaseState } from '../../facts/releases.ts';
 import type { Host } from '../../hosts/host.ts';
@@ -65,10 +66,9 @@ export const runStepOfStage = async (
   const { code, message, first = `Fix what ${host.name} reports.`, onlyWatches } = failed;
   const ending = onlyWatches ? { signal: context.signal } : ({ whenLost: 'finish' } as const);
   const printed = await runStep(report, { id: `${host.name}/${title}`, title }, (onLine) =>
-    runCommands(host, [what], { onLine, ...ending }, ({ stderr }) => {
-      const detail = stderr.trim().split('\n').slice(-14).join('\n');
-      return fault(code, { host: host.name, message, remedy: `${first} Then: ${again}`, detail });
-    }),
+    runCommands(host, [what], { onLine, ...ending }, (result) =>
+      fault(code, { host: host.name, message, remedy: `${first} Then: ${again}`, detail: causeOf(result, 14) }),
+    ),
   );
   context.signal.throwIfAborted();
   return printed;

@@ -1,6 +1,7 @@
 /** Steps of `relais twin` on one machine, with their progress. The first one that fails ends the command. */
 
 import type { Command } from '../../command/command.ts';
+import { causeIn, causeOf } from '../../diagnostic/cause.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import type { Host, RunOptions } from '../../hosts/host.ts';
 import { printableLine } from '../../hosts/printable.ts';
@@ -16,8 +17,8 @@ export const stepsOn = (host: Host, report: Report, signal: AbortSignal): Steps 
   step: (title, work) => runStepOn(host, report, title, work),
   run: (title, command, options) =>
     runStepOn(host, report, title, (onLine) =>
-      runCommands(host, [command], { signal, onLine, ...options }, ({ stdout, stderr }) =>
-        stepFailed(host.name, title, stderr || stdout),
+      runCommands(host, [command], { signal, onLine, ...options }, (result) =>
+        stepFailed(host.name, title, causeOf(result)),
       ),
     ),
 });
@@ -26,10 +27,8 @@ export const stepFailed = (host: string, title: string, output: string): Diagnos
   fault('twin/step-failed', {
     host,
     message: `“${title}” failed on ${host}.`,
-    detail: output
-      .trim()
+    detail: causeIn(output)
       .split('\n')
-      .slice(-5)
       .map((line) => printableLine(line))
       .join('\n'),
     remedy: 'Correct the cause, and run the same command again: it continues. The running server continues as before.',

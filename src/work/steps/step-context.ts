@@ -1,16 +1,16 @@
 /** Gives a step its hosts and files, and reports a failed command. */
+
 import type { CommandResult } from '../../command/command.ts';
 import { describeExit } from '../../command/command.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import type { PageQuery } from '../../config/pages.ts';
+import { causeIn } from '../../diagnostic/cause.ts';
 import { type Diagnostic, fault, type Place } from '../../diagnostic/diagnostic.ts';
 import type { Host, HostError } from '../../hosts/host.ts';
 import { remedyForRefusal } from '../../plan/servers/refused-configuration.ts';
 import type { Step } from '../../plan/step.ts';
 import { configuredKinds } from '../../subjects/service-kinds.ts';
 import type { PageAnswer } from '../status/cluster-status.ts';
-
-const lastLines = (text: string, count: number): string => text.trimEnd().split('\n').slice(-count).join('\n');
 
 export const stepFailed = (step: Step, answer: CommandResult, remedy: string): Diagnostic =>
   fault('apply/step-failed', {
@@ -36,7 +36,7 @@ const refusedRemedy = ({ id }: Step, { stdout, stderr }: CommandResult, config: 
 };
 
 const about = (step: Step, { stdout, stderr }: CommandResult): Pick<Diagnostic, 'host' | 'place' | 'detail'> => {
-  const output = lastLines(`${stdout}\n${stderr}`.trim(), 12);
+  const output = causeIn(`${stdout}\n${stderr}`.trim(), 12);
   return {
     host: step.node,
     place: placeInSource(output, step.sources) ?? step.origin,

@@ -1,6 +1,7 @@
 /** Gives a machine the firewall of another one, and switches it off again if it locks the admin out. */
 
 import { script } from '../../../command/command.ts';
+import { causeIn } from '../../../diagnostic/cause.ts';
 import { type Diagnostic, warning } from '../../../diagnostic/diagnostic.ts';
 import { type Host, HostError } from '../../../hosts/host.ts';
 import { StepFailed } from '../../../progress/run-step.ts';
@@ -115,6 +116,6 @@ const staysOff = ({ kind, to }: FirewallCopy, why: string, detail: string): Diag
   warning('twin/no-firewall', {
     host: to.name,
     message: `${to.name} has no firewall: ${why}.`,
-    ...(detail.trim() !== '' && { detail: detail.trim().split('\n').slice(-5).join('\n') }),
+    ...(detail.trim() !== '' && { detail: causeIn(detail) }),
     remedy: `The rules may name an interface of the other machine. Correct them on ${to.name}, in ${kinds[kind]?.paths[0]}, and type there: ${kinds[kind]?.on}`,
   });
