@@ -1,11 +1,11 @@
 /** Reads the saved results of drills: one line for each in CLUSTER.jsonl. */
 import { readFile } from 'node:fs/promises';
-import { homedir } from 'node:os';
 import { join } from 'node:path';
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import { addressesOf } from '../config/cluster-config.ts';
 import type { DrillResult } from '../work/drill-result.ts';
 import type { ActionEnvironment } from './action-context.ts';
+import { stateFolder } from './state-folder.ts';
 
 export interface KeptResult extends DrillResult {
   /** The file with the text report. */
@@ -16,9 +16,7 @@ export interface KeptResult extends DrillResult {
   readonly nodes?: readonly string[];
 }
 
-/** XDG state: $XDG_STATE_HOME/relais/drills. */
-export const folderOf = (env: ActionEnvironment['env']): string =>
-  join(env.XDG_STATE_HOME || join(homedir(), '.local', 'state'), 'relais', 'drills');
+export const folderOf = (env: ActionEnvironment['env']): string => stateFolder('drills', env);
 
 /** Makes a file name that can't point outside the folder. */
 export const nameOf = (cluster: string): string => cluster.replaceAll(/[^\w.-]/g, '_').replace(/^\.+/, '_');

@@ -2,6 +2,12 @@
 import type { Labs } from '../actions/action-context.ts';
 import type { Diagnostic } from '../diagnostic/diagnostic.ts';
 
+export interface StepLog {
+  /** Makes the file, with all that was written so far. @returns false if it can't, so that the caller shows all */
+  open(): boolean;
+  write(text: string): void;
+}
+
 export interface CliContext {
   /** Standard output: only results. */
   readonly out: (text: string) => void;
@@ -9,6 +15,8 @@ export interface CliContext {
   readonly err: (text: string) => void;
   /** Receives every diagnostic that is printed, for callers that also need them as data. */
   readonly told?: (diagnostics: readonly Diagnostic[]) => void;
+  /** Present if quick steps go only to a log. `show` is standard error without that log. */
+  readonly steps?: { readonly log: StepLog; readonly show: (text: string) => void };
   /** Colours are wanted: TTY, NO_COLOR and FORCE_COLOR considered. */
   readonly colour: boolean;
   /** Current width of the terminal behind standard error; undefined or absent when there is none. */

@@ -58,6 +58,9 @@ export async function* stream<T>(work: (report: Report) => Promise<T>): AsyncGen
 /** After this time, people want to know what they are waiting for. */
 const quickMs = 1000;
 
+/** Such a step changes nothing. */
+export const isLook = ({ id }: { readonly id: string }): boolean => id.startsWith('look/');
+
 /** Reports work as a step if it takes long. */
 export const onceItLasts = async <T>(title: string, report: Report, work: () => Promise<T>): Promise<T> => {
   const id = `look/${title}`;

@@ -1,7 +1,7 @@
 /** Shows the progress of an action: as a live list on a terminal, as plain lines, or as NDJSON. */
 import { styleText } from 'node:util';
 import { textWidth, visible } from '../../diagnostic/text-width.ts';
-import { onceItLasts, type Progress, stream } from '../../progress/progress.ts';
+import { isLook, onceItLasts, type Progress, stream } from '../../progress/progress.ts';
 import type { CliContext } from '../cli-context.ts';
 import { elapsed } from '../phrases.ts';
 
@@ -32,9 +32,34 @@ export const renderProgress = async <T>(
 
 const viewFor = (cliContext: CliContext, mode: ProgressMode): ProgressView => {
   if (mode === 'ndjson') return ndjsonProgress(cliContext);
-  return mode === 'auto' && cliContext.columns?.() !== undefined
-    ? terminalProgress(cliContext)
-    : plainProgress(cliContext);
+  const { steps } = cliContext;
+  const screen = steps === undefined ? cliContext : { ...cliContext, err: steps.show };
+  const isShown = (event: Settled): boolean =>
+    steps === undefined || event.kind === 'failed' || event.elapsedMs >= slowMs || !(isLook(event) || steps.log.open());
+  const view = (mode === 'auto' && screen.columns?.() !== undefined ? terminalProgress : plainProgress)(
+    screen,
+    isShown,
+  );
+  if (steps === undefined) return view;
+  return {
+    show: (event) => {
+      if (event.kind === 'started' && !isLook(event)) steps.log.open();
+      steps.log.write(`${new Date().toISOString().slice(11, 19)}Z ${logLine(event)}\n`);
+      view.show(event);
+    },
+    end: () => view.end(),
+  };
+};
+
+const slowMs = 15_000;
+
+type IsShown = (event: Settled) => boolean;
+
+const logLine = (event: Progress): string => {
+  const paint = paintFor(false);
+  if (event.kind === 'finished' || event.kind === 'failed') return settledLine(event, paint);
+  const text = event.kind === 'started' ? `${event.title} …` : event.kind === 'line' ? `  ${event.text}` : event.text;
+  return `${hostLabel(event.host, paint)}${visible(text)}`;
 };
 
 /** Each object has `format` and `at` (RFC 3339, UTC) before the event's own fields. */
@@ -58,19 +83,26 @@ const signsWithin = (ms: number): number => firstSignsMs.filter((at) => at <= ms
 const plainColumns = 100;
 
 /** Progress for pipes and logs: a line when a step ends, and now and then one for a step that still runs. */
-const plainProgress = (cliContext: CliContext): ProgressView => {
+const plainProgress = (cliContext: CliContext, isShown: IsShown): ProgressView => {
   const paint = paintFor(cliContext.colour);
   const steps = runningSteps();
   let looked = performance.now();
+  let printed = looked;
+  const print = (line: string): void => {
+    cliContext.err(`${line}\n`);
+    printed = performance.now();
+  };
   const timer = setInterval(() => {
     const now = performance.now();
     for (const step of steps.list()) {
       const runsMs = now - step.since;
-      if (signsWithin(runsMs) === signsWithin(looked - step.since)) continue;
+      const isDue = cliContext.steps
+        ? now - printed >= minuteMs
+        : signsWithin(runsMs) > signsWithin(looked - step.since);
+      if (!isDue) continue;
       const tail = step.lastLine === '' ? '' : `: ${step.lastLine}`;
       const head = `${hostLabel(step.host, paint)}${step.title}`;
-      const line = fitParts([head, ` … running for ${elapsed(runsMs)}`, tail], plainColumns);
-      cliContext.err(`${line}\n`);
+      print(fitParts([head, ` … running for ${elapsed(runsMs)}`, tail], plainColumns));
     }
     looked = now;
   }, lookMs);
@@ -79,8 +111,8 @@ const plainProgress = (cliContext: CliContext): ProgressView => {
   return {
     show: (event: Progress) => {
       steps.take(event);
-      if (event.kind === 'finished' || event.kind === 'failed') cliContext.err(`${settledLine(event, paint)}\n`);
-      if (event.kind === 'said') cliContext.err(`${hostLabel(event.host, paint)}${visible(event.text)}\n`);
+      if ((event.kind === 'finished' || event.kind === 'failed') && isShown(event)) print(settledLine(event, paint));
+      if (event.kind === 'said') print(`${hostLabel(event.host, paint)}${visible(event.text)}`);
     },
     end: () => clearInterval(timer),
   };
@@ -93,7 +125,7 @@ const frameMs = 100;
 const mostLines = 12;
 
 /** Progress for a terminal: finished steps scroll up, running ones stay below with their time. */
-const terminalProgress = (cliContext: CliContext): ProgressView => {
+const terminalProgress = (cliContext: CliContext, isShown: IsShown): ProgressView => {
   const paint = paintFor(cliContext.colour);
   const steps = runningSteps();
   let drawn: readonly string[] = [];
@@ -139,7 +171,7 @@ const terminalProgress = (cliContext: CliContext): ProgressView => {
             : event.outcome === 'done'
               ? paint('green', '✓')
               : paint('dim', '·');
-        draw(`${mark} ${settledLine(event, paint)}\n`);
+        draw(isShown(event) ? `${mark} ${settledLine(event, paint)}\n` : '');
       } else if (event.kind === 'said') {
         draw(`${hostLabel(event.host, paint)}${visible(event.text)}\n`);
       } else if (event.kind === 'started') {

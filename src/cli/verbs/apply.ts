@@ -1,6 +1,7 @@
 /** `relais apply`: changes the nodes until they match the file, and succeeds only when the page answers. */
 import { Option } from 'commander';
 import { answerPrograms } from '../answer-programs.ts';
+import type { CliContext } from '../cli-context.ts';
 import {
   adoptHelp,
   allowHelp,
@@ -39,7 +40,7 @@ export const apply: Verb = (program, cliContext) => {
     )
     .argument('[file]', 'the file; - is standard input', 'relais.yaml')
     .addOption(
-      new Option('--output <format>', 'output format; ndjson prints events as they happen, json the result')
+      new Option('--output <format>', 'output format; plain prints every step, ndjson every event, json the result')
         .choices(['text', 'plain', 'ndjson', 'json'])
         .default('text'),
     )
@@ -60,8 +61,11 @@ export const apply: Verb = (program, cliContext) => {
         );
       }
       const { runApply } = await import('../run-apply.ts');
-      await answerPrograms({ format: 'relais.apply/1', output: options.output }, cliContext, (heard) =>
-        runApply(file, options.output, modes[options.output], heard, options),
-      );
+      const { withStepLog } = await import('../progress/step-log.ts');
+      const { output, verbose } = options;
+      await answerPrograms({ format: 'relais.apply/1', output }, cliContext, (heard) => {
+        const run = (shown: CliContext) => runApply(file, output, modes[output], shown, options);
+        return output === 'text' && !verbose ? withStepLog('apply', heard, run) : run(heard);
+      });
     });
 };

@@ -68,6 +68,7 @@ Examples:
         );
       }
       const { runTwin } = await import('../twin/run-twin.ts');
-      await runTwin([server, second], flags, cliContext);
+      const { withStepLog } = await import('../progress/step-log.ts');
+      await withStepLog('twin', cliContext, (shown) => runTwin([server, second], flags, shown));
     });
 };
