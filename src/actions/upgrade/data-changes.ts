@@ -73,7 +73,8 @@ export const changeData = async (
     mustRun(host, close),
   );
   const point = before.migrated ? before : await keepData(host, changes, before, on, context);
-  await runApt(host, `upgrade ${countOf(names)} on ${node}, with the data`, upgradeInPlace(names), failedOn(node), on);
+  const what = names.length === 0 ? 'finish the upgrade' : `upgrade ${countOf(names)}`;
+  await runApt(host, `${what} on ${node}, with the data`, upgradeInPlace(names), failedOn(node), on);
   await startApplications([host], on, context);
   await runStep(on.report, { id: 'open', title: 'remove the maintenance page' }, () => mustRun(host, open));
   return { point, closedMs: Math.round(performance.now() - beganMs) };

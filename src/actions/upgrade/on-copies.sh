@@ -11,10 +11,13 @@ load_mariadb() {
 }
 load_postgresql() { $as_postgres psql -Xq; }
 
+# Two dumps that have failed are equal, too.
+try() { "$@" || : >"$copy/failed"; }
+
 sum_mariadb() {
-  dump="$as_mysql mariadb-dump --no-defaults --user=mysql --skip-comments --max-allowed-packet=1G"
+  dump="try $as_mysql mariadb-dump --no-defaults --user=mysql --skip-comments --max-allowed-packet=1G"
   printf 'accounts\tmariadb\t%s\n' "$($dump --system=users | sort | md5sum)"
-  $as_mysql mariadb --no-defaults --user=mysql -NBre 'SHOW DATABASES' |
+  try $as_mysql mariadb --no-defaults --user=mysql -NBre 'SHOW DATABASES' |
     grep -vxE 'mysql|sys|(information|performance)_schema' | while read -r name; do
       printf 'mariadb\t%s\t%s\n' "$name" "$($dump --routines --events --databases "$name" | md5sum)"
     done
@@ -22,9 +25,9 @@ sum_mariadb() {
 # An update that changes nothing still moves its row. Each dump has a random key.
 sum_lines() { grep -vE '^\\(un)?restrict ' | LC_ALL=C sort | md5sum; }
 sum_postgresql() {
-  printf 'accounts\tpostgresql\t%s\n' "$($as_postgres pg_dumpall --roles-only --no-role-passwords | sum_lines)"
-  $as_postgres psql -XAtc 'SELECT datname FROM pg_database WHERE NOT datistemplate' | while read -r name; do
-    printf 'postgresql\t%s\t%s\n' "$name" "$(PGDATABASE=$name $as_postgres pg_dump | sum_lines)"
+  printf 'accounts\tpostgresql\t%s\n' "$(try $as_postgres pg_dumpall --roles-only --no-role-passwords | sum_lines)"
+  try $as_postgres psql -XAtc 'SELECT datname FROM pg_database WHERE NOT datistemplate' | while read -r name; do
+    printf 'postgresql\t%s\t%s\n' "$name" "$(try env PGDATABASE="$name" $as_postgres pg_dump | sum_lines)"
   done
 }
 
@@ -35,4 +38,5 @@ done
 "$@"
 code=$?
 for engine in $engines; do "sum_$engine"; done >>"$copy/after"
+[ ! -e "$copy/failed" ] || printf 'unknown\t\n' >>"$copy/after"
 exit $code
