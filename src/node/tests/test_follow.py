@@ -1,8 +1,13 @@
 """Which changes a spare takes from the node that serves."""
 
+import json
 import random
+import tempfile
 import unittest
+from pathlib import Path
+from unittest import mock
 
+from relais.setup.follow import take
 from relais.setup.follow.decide import begin, decide, note_taken, settle
 from relais.setup.follow.state import State
 
@@ -53,3 +58,18 @@ class Follow(unittest.TestCase):
                         own["values"][key] = str(value)
                         unseen.discard(str(value))
                     agreed = settle(own, serving, note_taken(own, wanted, agreed))
+
+
+class GoBack(unittest.TestCase):
+    def test_keeps_an_edit_that_was_made_during_the_trial(self) -> None:
+        home = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        names = {"HOME": str(home), "TRIAL_FILE": str(home / "trial.json")}
+        self.enterContext(mock.patch.multiple(take, reload=mock.Mock(), log=mock.Mock(), **names))
+        (file := home / "site.conf").write_text("before")
+        trial = take.Trial(paths=[str(file)], kept=take.keep([str(file)]), packages=[], units={})
+        (home / "trial.json").write_text(json.dumps(trial))
+        file.write_text("edited")
+        take.go_back(mock.Mock())
+        self.assertEqual(file.read_text(), "before")
+        kept = sorted(home.glob("before-*/**/site.conf"))
+        self.assertEqual([each.read_text() for each in kept], ["before", "edited"])

@@ -5,13 +5,13 @@ import json
 import os
 import re
 from collections.abc import Iterator
-from contextlib import suppress
 from typing import NamedTuple
 
 from relais.freshness.notes import STATE, read_or_nothing
 from relais.freshness.overdue import find_overdue
 from relais.system.files import write_file
-from relais.system.paths import APPLY_LOCK, DATABASE, PROGRAMS, SETUP, VISITORS, address_started, server_state
+from relais.system.locks import is_worked_on
+from relais.system.paths import DATABASE, PROGRAMS, SETUP, VISITORS, address_started, server_state
 from relais.system.process import Failed, attempt
 
 MORE = "For details, run: relais status"
@@ -166,14 +166,6 @@ def has_lost_rules() -> bool:
         write_file(f"{STATE}/firewall-rules", "".join(f"{line}\n" for line in (applied_at, *sorted(rules))))
         return False
     return not rules.issuperset(before)
-
-
-def is_worked_on() -> bool:
-    if pid := re.match("[0-9]+", read_or_nothing(APPLY_LOCK)):
-        with suppress(OSError, OverflowError):
-            os.kill(int(pid[0]), 0)
-            return True
-    return False
 
 
 def ask(*words: str) -> tuple[bool, str]:

@@ -2,8 +2,11 @@
 
 import fcntl
 import os
+import re
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
+
+from relais.system.paths import APPLY_LOCK
 
 
 @contextmanager
@@ -15,3 +18,11 @@ def locked(path: str | os.PathLike[str], *, waits: bool = True) -> Iterator[None
         yield
     finally:
         os.close(descriptor)
+
+
+def is_worked_on() -> bool:
+    """relais holds this node's lock. An apply stops programs, and undoes a version that fails."""
+    with suppress(OSError), open(APPLY_LOCK, "rb") as file:
+        pid = re.match(rb"\d+", file.read())
+        return pid is not None and os.path.exists(b"/proc/" + pid[0])
+    return False

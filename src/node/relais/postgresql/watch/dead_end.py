@@ -1,11 +1,10 @@
 """Decides when the writes leave a node on which the program of a site is gone: see docs/decisions/postgresql.md."""
 
-import os
 import re
 from collections.abc import Callable, Mapping
 from contextlib import suppress
 
-from relais.system.paths import APPLY_LOCK, server_state
+from relais.system.paths import server_state
 
 # Pacemaker and systemd have started a program again by then, if it can start.
 PATIENCE_S = 20
@@ -50,11 +49,3 @@ def find_better_nodes(server: str, own: str, writes: str, read: Callable[[str], 
     away = {node for values in of_mariadb for node, value in values.items() if value in ("0", "leaving")}
     healthy = [node for node, value in answers.items() if value == "1" and node not in away]
     return healthy if answers.get(own) == "0" else []
-
-
-def is_worked_on() -> bool:
-    """An apply stops programs, and undoes a version that fails."""
-    with suppress(OSError), open(APPLY_LOCK) as file:
-        pid = re.match(r"\d+", file.read())
-        return pid is not None and os.path.exists(f"/proc/{pid[0]}")
-    return False

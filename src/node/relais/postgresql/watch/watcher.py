@@ -13,11 +13,12 @@ from relais.postgresql.settings import PROGRAM, READY, data_folder
 from relais.postgresql.state import Look, answers, attributes, has_room, look, set_attribute
 from relais.postgresql.steps import note, read_output
 from relais.postgresql.watch.causes import Causes
-from relais.postgresql.watch.dead_end import DeadEnd, find_better_nodes, find_failing_server, is_worked_on
+from relais.postgresql.watch.dead_end import DeadEnd, find_better_nodes, find_failing_server
 from relais.postgresql.watch.follow import Follower, is_settled
 from relais.postgresql.watch.frozen import hangs, kill_server
 from relais.postgresql.watch.leader_lock import step_back
 from relais.system.addresses import find_held, find_present
+from relais.system.locks import is_worked_on
 from relais.system.paths import PROGRAMS
 from relais.system.process import DEVNULL, start
 

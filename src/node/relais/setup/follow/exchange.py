@@ -23,10 +23,10 @@ from relais.setup import carry
 from relais.setup.follow import decide, pages, take
 from relais.setup.follow.state import Look, State
 from relais.system.addresses import find_held
-from relais.system.files import read_json, read_text, remove, touch, write_file
-from relais.system.locks import locked
+from relais.system.files import read_json, remove, touch, write_file
+from relais.system.locks import is_worked_on, locked
 from relais.system.output import log
-from relais.system.paths import APPLY_LOCK, SETUP
+from relais.system.paths import SETUP
 from relais.system.process import Failed, attempt, succeeds
 
 KEYS = "/etc/relais/node-key"
@@ -91,9 +91,7 @@ def main() -> None:
 
 def is_busy() -> bool:
     """relais changes one node after the other. apt's work counts when it is complete."""
-    holder = re.match(r"\d+", read_text(APPLY_LOCK))
-    is_locked = holder is not None and os.path.exists(f"/proc/{holder[0]}")
-    return is_locked or os.path.exists("/var/lib/relais/upgrading") or succeeds("pgrep", "-x", "dpkg|apt|apt-get")
+    return is_worked_on() or os.path.exists("/var/lib/relais/upgrading") or succeeds("pgrep", "-x", "dpkg|apt|apt-get")
 
 
 def record_file(node: str) -> str:

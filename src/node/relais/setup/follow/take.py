@@ -14,6 +14,7 @@ from relais.setup.carry import keep_files
 from relais.setup.follow.state import PEOPLE, UNITS, State, exists, is_plain
 from relais.setup.walk import PROGRAMS_AND_PAGES
 from relais.system.files import read_json, read_text, remove, write_file
+from relais.system.output import log
 from relais.system.paths import PROGRAMS
 from relais.system.process import Failed, run, succeeds
 
@@ -43,18 +44,25 @@ def take(wanted: Wanted, serving: State, archive: str, settings: Settings) -> No
     paths, units = [key for key in wanted if key.startswith("/")], named("unit", wanted)
     packages = choose_packages(wanted, serving, settings)
     add_accounts(wanted, serving)
-    kept = keep_files({"replaced": paths, "removed": []}, f"{HOME}/before")
+    kept = keep(paths)
     trial = Trial(paths=paths, kept=kept, packages=packages, units={name: not units[name] for name in units})
     write_file(TRIAL_FILE, json.dumps(trial), mode=0o600)
     if packages:
         run(f"{PROGRAMS}/setup-install", *packages)
         if automatic := [name for name in packages if serving["values"].get(f"package:{name}") != "chosen"]:
             run("apt-mark", "auto", *automatic)
+        # That has taken long enough for an edit.
+        keep(paths)
     switch_units({name: False for name in units if not units[name]})
     unpack(paths, archive)
     add_members(wanted)
     reload(paths, settings)
     switch_units({name: True for name in units if units[name]})
+
+
+def keep(paths: list[str]) -> str:
+    """Returns the folder with their present versions."""
+    return keep_files({"replaced": paths, "removed": []}, f"{HOME}/before")
 
 
 def finish(wanted: Wanted) -> None:
@@ -63,6 +71,10 @@ def finish(wanted: Wanted) -> None:
     for name, value in named("account", wanted).items():
         if value is None:
             run("userdel", "--", name)
+    remove_oldest()
+
+
+def remove_oldest() -> None:
     for folder in sorted(glob.glob(f"{HOME}/before-*"))[:-MOST_KEPT]:
         shutil.rmtree(folder)
 
@@ -73,7 +85,10 @@ def go_back(settings: Settings) -> None:
     if trial is None:
         return
     switch_units({name: False for name, was in trial["units"].items() if not was}, is_needed=False)
-    for path in filter(is_reachable, trial["paths"]):
+    # Somebody may have edited one during the trial.
+    if tried := keep(paths := list(filter(is_reachable, trial["paths"]))):
+        log(f"<5>the files of the trial are in {tried}")
+    for path in paths:
         remove_file(path)
         if trial["kept"] and os.path.lexists(trial["kept"] + path):
             run("cp", "--archive", "--no-target-directory", "--", trial["kept"] + path, path)
@@ -82,6 +97,7 @@ def go_back(settings: Settings) -> None:
         run(f"{PROGRAMS}/setup-install", *(f"{name}-" for name in trial["packages"]))
     run("sync", "--file-system", "/etc")
     remove(TRIAL_FILE)
+    remove_oldest()
     reload(trial["paths"], settings)
     switch_units({name: True for name, was in trial["units"].items() if was}, is_needed=False)
 
