@@ -80,6 +80,7 @@ const sources: Readonly<Record<string, readonly string[]>> = {
   'stories/cloud.': ['extras/lab/vm', 'hosts', 'subjects/door'],
   'stories/cut-moves.': [...ofMoves, ...ofData],
   'stories/hand-over.': [...ofMoves, ...ofData, 'subjects/compose/node'],
+  'stories/library.': ['extras/twin', 'extras/level', 'subjects/setup', 'subjects/database/postgresql'],
   'stories/office.': ['extras/twin', 'extras/level', 'subjects/setup', 'subjects/ssh', 'subjects/websites'],
   'stories/installer.': [...ofMoves, 'extras/lab/vm', 'hosts', 'subjects/fencing'],
 };

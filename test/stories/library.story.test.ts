@@ -1,0 +1,111 @@
+/** A library's server with nginx and PostgreSQL, set up by hand, becomes a pair by the manual's four commands. */
+import { mkdirSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { expect } from 'vitest';
+import { askSite, doDuring, form, type Office, type Task } from '../support/staff.ts';
+import { quickenStore } from './events/quick-store.ts';
+import type { Scene } from './scene.ts';
+import type { Site } from './site.ts';
+import { type StoryEvent, tell } from './story.ts';
+
+const site: Site = {
+  ...{ name: 'story-library', debian: '13', engines: [], services: [], work: [] },
+  files: ({ web1, web2, arbiter, addresses }) => ({
+    'lab.yaml': `cluster: story-library
+nodes: { web1: ${web1}, web2: ${web2} }
+arbiter: ${arbiter}
+fencing: none
+services: { web: { address: ${addresses[0]}/24, sync: [/srv/files] } } # so that the hosts get DRBD
+`,
+  }),
+};
+
+const [wiki, news] = ['wiki.library.test', 'news.library.test'];
+
+/** MediaWiki's token for visitors without an account. */
+const token = '+\\';
+
+const editPage: Task = async (office, title) => {
+  const edit = form({ action: 'edit', format: 'json', title, text: title, token });
+  const { content } = await askSite(office, wiki, '/api.php', 200, edit);
+  if (!content.includes('"Success"')) throw new Error(content);
+  const page = `/api.php?action=query&format=json&prop=revisions&rvprop=content&titles=${title}`;
+  return async (later) => (await askSite(later, wiki, page, 200)).content.includes(`"*":"${title}"`);
+};
+
+const upload: Task = async (office, name) => {
+  const [file, fields] = [`${name}\n`.repeat(500), new FormData()];
+  for (const each of Object.entries({ action: 'upload', format: 'json', filename: `${name}.txt`, token }))
+    fields.set(...each);
+  fields.set('file', new Blob([file]), `${name}.txt`);
+  const encoded = new Response(fields);
+  const sent = { body: await encoded.text(), headers: Object.fromEntries(encoded.headers) };
+  const { content } = await askSite(office, wiki, '/api.php', 200, sent);
+  if (!content.includes('"Success"')) throw new Error(content);
+  const { pathname } = new URL(JSON.parse(content).upload.imageinfo.url);
+  return async (later) => (await askSite(later, wiki, pathname, 200)).content === file;
+};
+
+const addCategory: Task = async (office, title) => {
+  const headers = { authorization: `Basic ${btoa('admin:newspass1')}` };
+  await askSite(office, news, '/v1/categories', 201, { body: JSON.stringify({ title }), headers });
+  return async (later) => (await askSite(later, news, '/v1/categories', 200, { headers })).content.includes(title);
+};
+
+const workDuring = doDuring.bind(undefined, { editPage, upload, addCategory });
+
+const at = (ip: string): Office => ({ ip, folder: '' });
+
+const atAddress = ({ network }: Scene): Office => at(network.addresses[0]);
+
+const oneServer: StoryEvent = {
+  name: 'one server',
+  happen: async (scene) => {
+    mkdirSync(scene.folder);
+    await scene.admin.on('web1', readFileSync(path.join(import.meta.dirname, 'sites/site-library.sh'), 'utf8'));
+    scene.nodes = ['web1'];
+  },
+};
+
+const twin: StoryEvent = {
+  name: 'twin',
+  happen: async (scene) => {
+    const [{ readAll }, { web1, web2, arbiter, addresses }] = [scene.admin, scene.network];
+    let output = '';
+    const { failures, findMissing } = await workDuring(at(web1), async () => {
+      await readAll('twin', web1, web2, '--address', addresses[0], '--arbiter', arbiter, '--yes');
+      output = await readAll('apply', '--yes');
+    });
+    expect([failures, await findMissing(atAddress(scene))]).toEqual([[], []]);
+    process.stdout.write(output);
+    expect(output.trim().split('\n').length, output).toBeLessThanOrEqual(60);
+    scene.nodes = ['web1', 'web2'];
+  },
+};
+
+const drill: StoryEvent = {
+  name: 'compare and drill',
+  happen: async (scene) => {
+    const [{ run }, { web1, web2 }] = [scene.admin, scene.network];
+    await quickenStore(scene, '/var/lib/relais-store/clusters/news');
+    const { stdout, stderr } = await run('twin', '--compare', web1, web2);
+    process.stdout.write(stdout + stderr);
+    expect(stdout).toMatch(/^[1-9]\d* of \d+ pages are the same/m);
+    // Its verdict depends on seconds, which stories do not measure.
+    expect((await run('drill', 'stop-cluster', '--yes')).stdout).toMatch(/then web2 served/);
+  },
+};
+
+/** It is judged while the dead node is off. */
+const powerCut: StoryEvent = {
+  name: 'power cut',
+  happen: async (scene) => {
+    scene.addresses = [scene.network.addresses[0]];
+    const { active } = await scene.roles();
+    const { findMissing } = await workDuring(atAddress(scene), () => scene.inLab('power', 'off', active), 100);
+    expect(await findMissing(atAddress(scene))).toEqual([]);
+    await scene.powerOn(active);
+  },
+};
+
+tell(site, [oneServer, twin, drill, powerCut]);
