@@ -1,10 +1,14 @@
 """How long an answer waits for a node. The clock moves a tenth of a second with each report of the copies."""
 
+import socketserver
+import tempfile
+import threading
 import unittest
 from unittest.mock import patch
 
 from relais.answers import hold
 from relais.answers.hold import Hold, Replicated
+from relais.answers.sessions import Sessions
 
 
 class Copies:
@@ -17,6 +21,9 @@ class Copies:
         while True:
             self.case.now += 0.1
             yield set(self.case.confirming)
+
+    def forget(self):
+        pass
 
 
 class Waits(unittest.TestCase):
@@ -73,3 +80,29 @@ class Waits(unittest.TestCase):
         self.admit("abc")
         self.members = lambda: 0
         self.assertEqual(self.answer("a"), (True, 64))
+
+
+class LostNode(unittest.TestCase):
+    """With the real questions, and a copier that confirms for the nodes in `alive`."""
+
+    def test_stays_lost_while_no_session_changes(self):
+        folder, alive = self.enterContext(tempfile.TemporaryDirectory()), {"b"}
+
+        class Copier(socketserver.StreamRequestHandler):
+            def handle(self):
+                for _ in self.rfile:
+                    self.wfile.write("".join(f"{each}\n" for each in alive).encode())
+
+        copier = self.enterContext(socketserver.ThreadingUnixStreamServer(f"{folder}/socket", Copier))
+        copier.daemon_threads = True
+        threading.Thread(target=copier.serve_forever, args=(0.01,)).start()
+        self.addCleanup(copier.shutdown)
+        self.enterContext(patch.object(hold, "log"))
+        sessions = Replicated(lambda: Sessions("a", folder, f"{folder}/socket"))
+        waits = Hold(frozenset("ab"), [sessions], 4, lambda: True, lambda: 1)
+        waits.admit(5)
+        self.assertEqual(sessions.awaited, {"a", "b"})
+        alive.clear()
+        self.assertTrue(waits.commit())
+        waits.admit(0.05)
+        self.assertEqual(sessions.awaited, {"a"})

@@ -20,6 +20,9 @@ class Copies(Protocol):
     def follow(self, awaited: Set[str]) -> Generator[Set[str], None, None]:
         """Yields the nodes that have all writes from before the call: when they change, and ten times a second."""
 
+    def forget(self) -> None:
+        """The next `follow` asks, even if nothing was written since the last one."""
+
 
 class Replicated:
     def __init__(self, make: Callable[[], Copies]) -> None:
@@ -79,6 +82,8 @@ class Hold(NamedTuple):
         """Answers wait for a node again as soon as it keeps up."""
         for each in (each for each in self.data if each.awaited != self.nodes):
             until = time.monotonic() + limit_s
+            # A lost node has confirmed once, too.
+            each.trial.forget()
             with closing(each.trial.follow(self.nodes)) as confirmations:
                 confirmed = next(now for now in confirmations if now >= self.nodes or time.monotonic() > until)
             if len(confirmed) > 1 and not confirmed <= each.awaited:

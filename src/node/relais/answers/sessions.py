@@ -50,6 +50,9 @@ class Sessions:
             if not self.confirmed >= awaited:
                 self.close()
 
+    def forget(self) -> None:
+        self.confirmed = set()
+
     def ask(self, connection: socket.socket, awaited: Set[str]) -> Generator[Set[str], None, None]:
         connection.sendall(f"{' '.join(awaited)}\n".encode())
         replies = b""

@@ -38,6 +38,9 @@ class Valkey:
             yield set()
             time.sleep(PAUSE_MS / 4000)
 
+    def forget(self) -> None:
+        """It asks each time."""
+
     def ask(self, server: Server, awaited: Set[str]) -> Generator[Set[str], None, None]:
         now = self.read_offsets(server)
         needed = now.written - (len(QUESTION) if now.written == self.asked_at else 0)
