@@ -67,7 +67,7 @@ export const corosyncSchema: z.ZodType<CorosyncMap> = described(map, about, {
 
 export const corosyncOfNodeSchema: z.ZodType<CorosyncMap> = described(
   map,
-  'The same for this node’s section in corosync.conf.',
+  'Additions and changes to this node’s section in corosync.conf.',
   { quorum_votes: 2 },
 );
 

@@ -125,7 +125,7 @@ const longForm = z.strictObject({
   ).optional(),
   isolated: described(
     yesOrNo(),
-    'no: other stacks and PHP reach its unpublished ports, PHP also its volumes and its Valkey, and it may take all database connections and memory. Default: yes.',
+    'no: other stacks and PHP reach its unpublished ports, PHP also its volumes and its Valkey, and it may take all database connections. When memory runs out, the kernel does not prefer to kill in this stack. Default: yes.',
     'no',
   ).optional(),
 });

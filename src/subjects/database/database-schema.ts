@@ -25,7 +25,7 @@ const name = textOf({
 
 const names = described(
   z.array(name).min(1).max(50),
-  'Databases that relais creates for the program of the service. The user that runs the program (www-data for PHP) logs in at localhost without a password.',
+  'Databases that relais creates for the program of the service. The user that runs the program (for PHP, the site’s account) logs in at localhost without a password.',
   ['wordpress'],
 );
 

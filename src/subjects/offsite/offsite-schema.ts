@@ -62,7 +62,7 @@ export const offsiteSchema = described(
       ).optional(),
       keep: described(
         z.int().min(1).max(3650),
-        'For how many days the store keeps every moment. Default: 14.',
+        'For how many days the store keeps every moment of the database, and one state of the files for each hour. Default: 14.',
         30,
       ).optional(),
       also: described(

@@ -27,7 +27,7 @@ const pattern = textOf({
 
 export const exceptSchema = described(
   z.array(pattern).min(1).max(50),
-  'Names that are not replicated, such as caches and logs, with * for any characters.',
+  'Names that get no backups and no old versions, such as caches and logs, with * for any characters. File replication does not copy them either.',
   ['cache', '*.log'],
 );
 
@@ -65,7 +65,7 @@ const longForm = z.strictObject({
   stores: storesSchema.optional(),
   'keep-deleted': described(
     days,
-    'How long the other nodes keep deleted and replaced files. Default: 30 days.',
+    'How long the nodes keep deleted and replaced files. Default: 30 days.',
     '90 days',
   ).optional(),
 });
