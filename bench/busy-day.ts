@@ -1,5 +1,5 @@
 /**
- * A pair beside one plain Debian server, in one lab: what the pair costs, and how both take a rush and a blocked queue. The method is in docs/measured.md.
+ * A pair beside one plain Debian server, in one lab: what the pair costs, and how both take a rush and a blocked queue. The method is in docs/decisions/measurements.md.
  *
  *     npm run bench busy-day [WORD…]
  *

@@ -1,5 +1,5 @@
 /**
- * WordPress and two stacks at one address: how long the visitors of each wait in a move, a new version and a power cut. The method is in docs/measured.md.
+ * WordPress and two stacks at one address: how long the visitors of each wait in a move, a new version and a power cut. The method is in docs/decisions/measurements.md.
  *
  *     npm run bench stacks
  */

@@ -1,5 +1,5 @@
 /**
- * A pair in two places, 20 ms apart: what visitors notice, and what the distance costs. The method is in docs/measured.md.
+ * A pair in two places, 20 ms apart: what visitors notice, and what the distance costs. The method is in docs/decisions/measurements.md.
  *
  *     npm run bench two-places [WORD…]
  *

@@ -131,7 +131,7 @@ const cellsOf = ({ inventory, beforeMove, newKeys, standalone }: Subject): reado
   ];
 };
 
-it('docs/daily-work.md has the table of features as printed (printed again by: vitest run --project pure test/lifecycle -u)', async () => {
+it('docs/decisions/lifecycle.md has the table of features as printed (printed again by: vitest run --project pure test/lifecycle -u)', async () => {
   const rows = [
     [
       'feature',
@@ -145,8 +145,10 @@ it('docs/daily-work.md has the table of features as printed (printed again by: v
     ...subjects.flatMap((subject) => (cellsOf(subject).some(Boolean) ? [[subject.title, ...cellsOf(subject)]] : [])),
   ];
   const table = rows.map((cells) => `| ${cells.join(' | ')} |\n`.replaceAll('  ', ' ')).join('');
-  const page = readFileSync(path.join(import.meta.dirname, '../docs/daily-work.md'), 'utf8');
+  const page = readFileSync(path.join(import.meta.dirname, '../docs/decisions/lifecycle.md'), 'utf8');
   const printed = /^\| feature \|.*\n(?:\|.*\n)*/m;
   expect(page).toMatch(printed);
-  await expect(page.replace(printed, () => table)).toMatchFileSnapshot('../docs/daily-work.md');
+  await expect(page.replace(printed, () => table.replaceAll('](', '](../'))).toMatchFileSnapshot(
+    '../docs/decisions/lifecycle.md',
+  );
 });

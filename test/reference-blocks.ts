@@ -118,7 +118,7 @@ ${site('root: ./shop, php: yes, user: shop, database: { name: shop, engine: mari
     database: [postgresql, mariadb]`,
   },
   'NAME.migrate': {
-    page: 'daily-work.md#migrations',
+    page: 'application-upgrade.md#migrations',
     example: site('root: ./site, php: yes, migrate: php artisan migrate --force'),
   },
   'sites.NAME.drill': {

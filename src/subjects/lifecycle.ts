@@ -1,6 +1,6 @@
 /**
  * A subject's part in the commands that follow its installation. Only `beforeReboot` and `recovery` are optional: "nothing" is an answer that has to be written down.
- * test/lifecycle.test.ts compares the answers with what the subjects install, and prints them in docs/daily-work.md.
+ * test/lifecycle.test.ts compares the answers with what the subjects install, and prints them in docs/decisions/lifecycle.md.
  */
 import { type Command, withTimeout } from '../command/command.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';

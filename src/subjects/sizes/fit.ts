@@ -1,4 +1,4 @@
-/** Sizes of PHP and the database that fit each other and a machine. docs/databases.md has a table of them. */
+/** Sizes of PHP and the database that fit each other and a machine. See docs/databases.md#sizes */
 
 export interface Machine {
   /** MemTotal of /proc/meminfo. */

@@ -13,7 +13,7 @@ import { volumeUnit } from '../volume/names.ts';
 
 export const volumeVersions: Subject = {
   name: 'volume-versions',
-  title: '[deleted files of a volume](backups.md#deleted-files-of-a-mirrored-volume)',
+  title: '[deleted files of a volume](uploads.md#bring-back-deleted-files)',
   elements: (config, node) => {
     const own = mirroredFoldersOf(config).flatMap((each) => elementsOf(each, node.name));
     const programs = { 'volume-versions': entryPoint('volume.versions.commands') };
