@@ -97,3 +97,17 @@ it.each(documents)('%s links to headings that are there', (name) => {
   });
   expect(gone.map(([link]) => link)).toEqual([]);
 });
+
+it('the source links to pages and headings that are there', () => {
+  const links = readdirSync(path.join(root, 'src'), { recursive: true, encoding: 'utf8' })
+    .filter((name) => /(?<!\.test)\.(?:ts|py|sh|bash|pl)$/.test(name))
+    .flatMap((name) => [
+      ...readFileSync(path.join(root, 'src', name), 'utf8').matchAll(/(?<![\w/])(docs\/[\w/-]+\.md)(?:#([\w-]+))?/g),
+    ]);
+  const gone = links.filter(([, page = '', anchor]) => {
+    if (!documents.includes(page)) return true;
+    return anchor !== undefined && !anchorsOf(readFileSync(path.join(root, page), 'utf8')).includes(anchor);
+  });
+  expect(links.length).toBeGreaterThan(100);
+  expect(gone.map(([link]) => link)).toEqual([]);
+});
