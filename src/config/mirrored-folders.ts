@@ -70,8 +70,12 @@ export const withBoundFolders = (config: ClusterConfig): ClusterConfig => {
   return { ...config, services: config.services.map(withOwn) };
 };
 
-/** Syncthing goes on with these folders, and their volumes do not get them yet. */
-export const withCopiedFolders = (config: ClusterConfig, paths: readonly string[]): ClusterConfig => ({
+/** Their volumes do not get these folders yet. Syncthing goes on with them, but for those of root. */
+export const withCopiedFolders = (
+  config: ClusterConfig,
+  paths: readonly string[],
+  ofRoot: readonly string[],
+): ClusterConfig => ({
   ...config,
   services: config.services.map((service) => {
     const own = boundFoldersOf(service).filter((path) => paths.includes(path));
@@ -82,7 +86,7 @@ export const withCopiedFolders = (config: ClusterConfig, paths: readonly string[
         bound: bound.map((each) => (own.includes(each.path) ? { ...each, isCopied: true as const } : each)),
       }),
     }));
-    return { ...service, mirrored, sync: [...(service.sync ?? []), ...own] };
+    return { ...service, mirrored, sync: [...(service.sync ?? []), ...own.filter((path) => !ofRoot.includes(path))] };
   }),
 });
 

@@ -52,7 +52,12 @@ const addCategory: Task = async (office, title) => {
   return async (later) => (await askSite(later, news, '/v1/categories', 200, { headers })).content.includes(title);
 };
 
-const workDuring = doDuring.bind(undefined, { editPage, upload, addCategory });
+const lend: Task = async (office, body) => {
+  await askSite(office, news, '/loans', 200, { body });
+  return async (later) => (await askSite(later, news, '/loans', 200)).content.includes(body);
+};
+
+const workDuring = doDuring.bind(undefined, { editPage, upload, addCategory, lend });
 
 const at = (ip: string): Office => ({ ip, folder: '' });
 

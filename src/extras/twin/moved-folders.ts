@@ -25,7 +25,7 @@ export const movedFolders = (server: RunningServer): MovedFolders => {
       isNeeded(path, served) && !ofRelais.test(path) && !ofStacks.some((each) => `${path}/`.startsWith(`${each}/`)),
   );
   const synced = outermost([
-    ...folders.filter((folder) => isWrittenByProgram(folder, server)),
+    ...folders.filter((folder) => isWrittenByProgram(folder, server) || isWrittenByRoot(folder, server)),
     ...foldersOfClients(server, folders),
   ]);
   const isIn = ({ path }: DataFolder, all: readonly DataFolder[]): boolean =>
@@ -106,6 +106,36 @@ const isWrittenByProgram = ({ path, owner, isWritten }: DataFolder, server: Runn
   const isProgram = user !== undefined && user.id > 0 && (user.id < 1000 || isOfService || user.login === 'none');
   return isWritten && isProgram && !path.startsWith('/usr/') && whyNotCopied(path) === undefined;
 };
+
+/** The admin's own programs that run as root. */
+export const unitsOfRoot = ({ units }: RunningServer): RunningServer['units']['added'] =>
+  units.added.filter(
+    ({ name, user, isRunning, configuresNetwork }) =>
+      name.endsWith('.service') && isRunning && ['', 'root', '0'].includes(user) && !configuresNetwork,
+  );
+
+export const isRecent = ({ newest }: DataFolder): boolean => Date.now() - Date.parse(newest) < 30 * 86_400_000;
+
+/** root may write anywhere. So its unit has to lead to the folder, or that has an SQLite database of root. */
+const isWrittenByRoot = (folder: DataFolder, server: RunningServer): boolean => {
+  const { path, owner } = folder;
+  if (owner !== 'root' || /^\/(opt|var\/www|home\/[^/]+)$/.test(path) || !isCopiable(path)) return false;
+  const has = (inner: string): boolean => `${inner}/`.startsWith(`${path}/`);
+  const [name, hasDatabase] = [
+    path.slice(path.lastIndexOf('/') + 1),
+    server.folders.sqlite.some((each) => each.owner === 'root' && has(each.file)),
+  ];
+  const isOfPackage = path.startsWith('/var/lib/') && isOfAPackage(name, server);
+  return unitsOfRoot(server).some((unit) => {
+    const isNamed = [unit.folder, ...unit.command.split(/[\s="']+/)].some(has) || unit.name === `${name}.service`;
+    const hasData = hasDatabase || path.startsWith('/var/lib/') || isRecent(folder);
+    return unit.writes?.some(has) || (isNamed && hasData) || (hasDatabase && !isOfPackage);
+  });
+};
+
+/** For a name in /var/lib, such as `cloud` of cloud-init. */
+export const isOfAPackage = (name: string, { packages }: RunningServer): boolean =>
+  packages.installed.some((each) => each.includes(name.toLowerCase()));
 
 /** Accounts such as `git`, into which programs log in by a key, and not people. */
 export const accountsForClients = ({ accounts }: RunningServer): readonly User[] =>

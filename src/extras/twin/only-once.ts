@@ -2,6 +2,7 @@
 import { type Diagnostic, note, warning } from '../../diagnostic/diagnostic.ts';
 import { printableLine } from '../../hosts/printable.ts';
 import { sizeText, titles } from './describe-server.ts';
+import { isOfAPackage, isRecent, movedFolders, unitsOfRoot } from './moved-folders.ts';
 import { jobFor, renews } from './moved-jobs.ts';
 import { sortStacks } from './moved-stacks.ts';
 import type { RunningServer } from './server.ts';
@@ -13,6 +14,7 @@ export const findOnlyOnce = (server: RunningServer): readonly Diagnostic[] =>
       ...timers(server),
       ...databases(server),
       ...unsafeTables(server),
+      ...foldersOfRoot(server),
       ...sortStacks(server).findings,
     ],
     ...[...sites(server), ...receivedMail(server), ...sentMail(server), ...wildcards(server), ...mounts(server)],
@@ -90,6 +92,20 @@ const databases = ({ databases: all }: RunningServer): readonly Diagnostic[] => 
       ]
     : []),
 ];
+
+/** `relais status` compares the nodes' other folders, but not /var/lib. */
+const foldersOfRoot = (server: RunningServer): readonly Diagnostic[] => {
+  const [units, { synced }] = [unitsOfRoot(server).map(({ name }) => name), movedFolders(server)];
+  return server.folders.folders.flatMap((folder) => {
+    const [, name] = /^\/var\/lib\/(?!relais|before-copy)([^/]+)$/.exec(folder.path) ?? [];
+    if (name === undefined || units.length === 0 || folder.owner !== 'root' || !isRecent(folder)) return [];
+    if (isOfAPackage(name, server) || synced.some(({ path }) => path === folder.path)) return [];
+    return warning('twin/folder-of-root', {
+      message: `${printableLine(folder.path)} has new files, perhaps of ${printableLine(units.join(' or '))}. It is not copied.`,
+      remedy: 'If it has data of your site, add it under sync: in relais.yaml.',
+    });
+  });
+};
 
 /** A server that listens on an address starts only where that address is. */
 const sites = ({ web }: RunningServer): readonly Diagnostic[] =>

@@ -343,3 +343,23 @@ it('gives PHP sites their own accounts, unless something else of www-data works 
   expect(sitesOf([], [['/etc/shop/settings.php']])).toEqual([]);
   expect(sitesOf([['job', '/etc/cron.d/shop', 'www-data', '@daily', 'php /var/www/shop/cron.php', '']])).toEqual([]);
 });
+
+it('replicates the folders of a program that runs as root, and names one that may be its', () => {
+  const now = String(Math.round(Date.now() / 1000));
+  const folder = (path: string, newest = now) => ['folder', path, 'root', 'root', '0755', '3', '900', newest, '0'];
+  const unit = '[Service]\nExecStart=/usr/bin/node /opt/desk/main.js --fonts=/opt/fonts\nStateDirectory=loans\n';
+  const server = serverOf({
+    units: [
+      ['unit', 'front.service', '/etc/systemd/system/front.service', encoded(unit)],
+      ['state', 'front.service', 'active', 'enabled'],
+    ],
+    folders: [
+      ...['/opt/desk', '/opt/other', '/var/lib/loans', '/var/lib/fines'].map((path) => folder(path)),
+      ...['/opt/fonts', '/srv/cards'].map((path) => folder(path, '1')),
+      ['sqlite', '/srv/cards/cards.db', 'root', '4096', '1'],
+    ],
+  });
+  expect(movedFolders(server).synced.map(({ path }) => path)).toEqual(['/opt/desk', '/srv/cards', '/var/lib/loans']);
+  expect(copyPlan(server, serverOf({}), 'web').paths).toContain('/var/lib/loans');
+  expect(findOnlyOnce(server)).toMatchObject([{ message: expect.stringMatching(/^.var.lib.fines has new files/) }]);
+});

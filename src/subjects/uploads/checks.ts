@@ -8,7 +8,7 @@ import { boundFoldersOf, volumesOf, writtenFoldersOf } from '../../config/mirror
 import { type Diagnostic, fault, note, type Place, warning } from '../../diagnostic/diagnostic.ts';
 import { copiedFolders, describeFolders } from './copied-folder.ts';
 import type { CopiedFolder } from './copied-folders-element.ts';
-import { changesOwner, ownerOf, type SeenByNode } from './folder-owner.ts';
+import { changesOwner, ownerOf, ownerOnVolume, type SeenByNode } from './folder-owner.ts';
 import { askFolders, type FolderSeen, readFolders } from './folders-seen.ts';
 
 export const foldersToCopy: Check = {
@@ -32,7 +32,7 @@ export const foldersToCopy: Check = {
       ...copied.flatMap((folder) => judge(folder, seen, placeOf(folder, input))),
       // A volume keeps the files of a server whole.
       ...bound
-        .flatMap((folder) => judge(folder, seen, placeOf(folder, input)))
+        .flatMap((folder) => judge(folder, seen, placeOf(folder, input), ownerOnVolume))
         .filter(({ code }) => code !== 'check/copied-database'),
     ];
     const moving = volumesOf(input.config).flatMap(({ folder, bound: own }) => own?.map(({ path }) => path) ?? folder);
@@ -70,9 +70,9 @@ const wantedFolders = (
 const placeOf = ({ path }: CopiedFolder, { config }: CheckInput): Place =>
   config.services.find((service) => writtenFoldersOf(service).includes(path))?.place ?? config.place;
 
-const judge = (folder: CopiedFolder, seen: SeenByNode, place: Place): readonly Diagnostic[] => {
+const judge = (folder: CopiedFolder, seen: SeenByNode, place: Place, findOwner = ownerOf): readonly Diagnostic[] => {
   const { path } = folder;
-  const owner = ownerOf(folder, seen);
+  const owner = findOwner(folder, seen);
   const found = [...seen].flatMap(([host, { folders }]) => {
     const there = folders.get(path);
     const isSettled = changesOwner(folder, seen.get(host)) || 'isOwner' in folder.program;
@@ -129,22 +129,21 @@ const judgeFolder = ({ path, host, there, place }: OnNode, user: string): readon
     ];
   }
   if (!there.isFilled || user === '' || there.user === user) return [];
-  return there.user === 'root'
-    ? [rootOwns(path, host, place, user)]
-    : [
-        fault('check/copied-folder-owner', {
-          ...about,
-          message: `${path} belongs to ${there.user} on ${host}, and to ${user} on another node.`,
-          remedy: `Use the same owner. Type on ${host}: chown -R ${user}: ${quote(path)}`,
-        }),
-      ];
+  const expected = there.user === 'root' ? `but its program runs as ${user}` : `and to ${user} on another node`;
+  return [
+    fault('check/copied-folder-owner', {
+      ...about,
+      message: `${path} belongs to ${there.user} on ${host}, ${expected}.`,
+      remedy: `Use the same owner. Type on ${host}: chown -R ${user}: ${quote(path)}`,
+    }),
+  ];
 };
 
-const rootOwns = (path: string, host: string, place: Place, user = 'www-data'): Diagnostic =>
+const rootOwns = (path: string, host: string, place: Place): Diagnostic =>
   fault('check/copied-folder-owner', {
     ...{ host, place },
-    message: `${path} belongs to root on ${host}. relais copies folders as their owner, but never as root.`,
-    remedy: `Change the owner to the user of the program. Type on ${host}: chown -R ${user}: ${quote(path)}`,
+    message: `${path} belongs to root on ${host}. Without a mirrored volume, relais copies folders as their owner, and never as root.`,
+    remedy: `Change the owner to the user of the program. Type on ${host}: chown -R www-data: ${quote(path)}`,
   });
 
 /** Name of the process → name for people. */

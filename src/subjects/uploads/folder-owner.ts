@@ -37,6 +37,15 @@ export const ownerOf = ({ path, program, siteUser }: CopiedFolder, seen: SeenByN
   return { kind: 'unknown', ...('unit' in program ? { unit: program.unit } : {}) };
 };
 
+/** A mirrored volume also keeps the folders of a program that runs as root. */
+export const ownerOnVolume: typeof ownerOf = (folder, seen) => {
+  const [owner, { program }] = [ownerOf(folder, seen), folder];
+  const user = 'user' in program ? program.user : unitUser(program.unit, seen);
+  return owner.kind === 'root' || (owner.kind === 'unknown' && user === 'root')
+    ? { kind: 'user', user: 'root' }
+    : owner;
+};
+
 const rank = ({ user, isFilled }: FolderSeen): number => (isFilled ? 0 : 2) + (user === 'root' ? 1 : 0);
 
 const unitUser = (unit: string, seen: SeenByNode): string | undefined =>

@@ -103,6 +103,38 @@ describe('an apply', () => {
     expect(firstRound(config, observed)).toBeUndefined();
   });
 
+  describe('with a folder of root', () => {
+    const withRoot = (digest: string, isFilled: boolean) => {
+      const node = nodeWith(`none ${digest}`);
+      const seen = { folders: new Map([[uploads, { kind: 'folder', user: 'root', isFilled }]]) };
+      return { elements: new Map<string, object>([...node.elements, ['bound-folders', { seen }]]) };
+    };
+
+    it.each([
+      ['files on the second node', [withRoot('a', false), withRoot('b', true)], 'web2'],
+      ['the same files', [withRoot('a', true), withRoot('a', true)], 'web1'],
+      ['different files', [withRoot('a', true), withRoot('b', true)], undefined],
+    ])('and %s begins without Syncthing for it', (_, nodes, prefer) => {
+      const first = firstRound(configOf(), observe(...nodes)) ?? configOf();
+      expect([placesOf(first), first.services[0]?.prefer]).toEqual([{ volume: [], syncthing: [live] }, prefer]);
+    });
+
+    it.each([
+      ['only the spare has files', ['serves', 'root'], 'prefer: web2'],
+      ['both have files, and none serves', ['root', 'root'], 'prefer: NODE'],
+      ['the node that serves has files', ['serves root', 'root'], undefined],
+      ['it is on the volume', ['serves bound', 'root'], undefined],
+    ])('is judged when %s', (_, words, remedy) => {
+      const seen = words.map((each, at) => ({
+        ...{ host: `web${at + 1}`, serves: each.includes('serves') ? ['web'] : [] },
+        text: `drbd\nvolume web\n${each.split(' ').at(-1)} ${uploads}\nend\n`,
+      }));
+      expect(judgeNodes(configOf(), seen).map((each) => each.remedy)).toEqual(
+        remedy ? [expect.stringContaining(remedy)] : [],
+      );
+    });
+  });
+
   it('lets the volume say which folders have moved, before Syncthing puts databases in place', () => {
     const first = firstRound(configOf(), observe(nodeWith('syncthing'))) ?? configOf();
     const parts = first.services.flatMap((service) => planParts(service, inventoryOf(first).parts));

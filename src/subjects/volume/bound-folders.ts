@@ -10,7 +10,7 @@ import type { Compared } from '../compared.ts';
 import type { ControllerContent } from '../service-kind.ts';
 import { describeFolders } from '../uploads/copied-folder.ts';
 import { foldersSeenIn } from '../uploads/copied-folders-kind.ts';
-import { ownerOf } from '../uploads/folder-owner.ts';
+import { ownerOnVolume } from '../uploads/folder-owner.ts';
 import { askFolders, readFolders } from '../uploads/folders-seen.ts';
 import { handOverProgram } from '../uploads/hand-over.ts';
 import type { BoundFoldersElement, VolumeElement } from './volume-element.ts';
@@ -59,9 +59,10 @@ const missingFolders = ({ desired, actual }: Compared): readonly Change[] => {
     const wanted = desired.get(node)?.get('bound-folders');
     if (wanted?.kind !== 'bound-folders') return [];
     return wanted.folders.flatMap((folder): readonly Change[] => {
-      const [{ path }, owner, { origin }] = [folder, ownerOf(folder, seen), wanted];
+      const [{ path }, owner, { origin }] = [folder, ownerOnVolume(folder, seen), wanted];
       const found = there.get(path);
-      const isMissing = found?.kind === 'absent' || (found?.user === 'root' && !found.isFilled);
+      const isForRoot = owner.kind === 'user' && owner.user === 'root';
+      const isMissing = found?.kind === 'absent' || (found?.user === 'root' && !found.isFilled && !isForRoot);
       if (!isMissing || found.isUnmounted || owner.kind !== 'user' || path.startsWith('/srv/relais/')) return [];
       const step: Step = {
         ...{ id: `${node}/folder ${path}`, node, wave: 'prepare', origin, title: `create ${path}` },

@@ -1,5 +1,5 @@
 /** Refuses a node that can't have a mirrored volume, and a change of the file that would leave a stack's data behind. */
-import type { Check } from '../../checks/check.ts';
+import { type Check, linkWith } from '../../checks/check.ts';
 import { script, withTimeout } from '../../command/command.ts';
 import { howToAccept } from '../../config/accept.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
@@ -8,6 +8,7 @@ import { volumeNumber, volumesFolder } from '../../config/stack-names.ts';
 import { firstBytes, reserveBytes } from '../../config/volume-size.ts';
 import { type Diagnostic, fault, note, type Place } from '../../diagnostic/diagnostic.ts';
 import { stacksOf } from '../compose/compose.ts';
+import { judgeFolderOfRoot } from './folders-of-root.ts';
 import { volumesHome } from './names.ts';
 
 /** Two lines for the node, then some for each volume. That of a service has its folders after its name: `web:bound /var/www/uploads`. `used` has the bytes and the number of files that a new volume gets. */
@@ -28,6 +29,10 @@ for each; do
     [ ! -e "$home/$name/data.img" ] || echo "image $name $(stat -c %s "$home/$name/data.img")"
     echo "used $name $(total -B1 \${each#* }) $(total --inodes \${each#* })"
     [ ! -s "$home/$name/folders" ] || echo "volume $name"
+    for one in \${each#* }; do
+      if grep -qsxF "$one" "$home/$name/folders"; then echo "bound $one"
+      elif [ "$(stat -c %u "$one" 2>/dev/null)" = 0 ] && ls -A "$one" | grep -qvx lost+found; then echo "root $one"; fi
+    done
     continue ;;
   esac
   name=\${each%:*} folder=/srv/volumes/\${each%:*}
@@ -51,8 +56,9 @@ export const volumesFit: Check = {
       bound ? [`${name}:bound`, ...bound.map(({ path }) => path)].join(' ') : [],
     );
     const ask = withTimeout(script(look, volumesHome, ...stacks, ...services), 600_000);
-    const seen = nodes.map(async ({ node, host }) => ({
+    const seen = nodes.map(async ({ node, host, facts }) => ({
       host: node.name,
+      serves: config.services.flatMap(({ name, address }) => (linkWith(facts.links, address.ip) ? name : [])),
       text: (await host.run(ask, options)).stdout,
     }));
     return judgeNodes(config, await Promise.all(seen));
@@ -61,6 +67,8 @@ export const volumesFit: Check = {
 
 interface Seen {
   readonly host: string;
+  /** The services whose addresses it has. */
+  readonly serves?: readonly string[];
   /** What `look` has printed. */
   readonly text: string;
 }
@@ -88,6 +96,13 @@ export const judgeNodes = (config: ClusterConfig, seen: readonly Seen[]): readon
     bound?.some(({ isCopied }) => isCopied) ? noteOfFolders(config, name, place, seen) : [],
   ),
   ...seen.flatMap((node) => leavesWithData(config, node)),
+  ...volumesOf(config).flatMap(({ bound = [], service }) =>
+    bound.flatMap(({ path }) => {
+      const holder = seen.find(({ serves }) => serves?.includes(service.name))?.host;
+      const isBound = having(seen, `bound ${path}`).length > 0;
+      return isBound ? [] : judgeFolderOfRoot(path, service, having(seen, `root ${path}`), holder);
+    }),
+  ),
 ];
 
 /** The node that has a volume gives its folders back. If that one is removed, the other one would go on with a copy that is a minute old. */

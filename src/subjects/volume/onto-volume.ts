@@ -24,6 +24,7 @@ import type { Subject } from '../subject.ts';
 import { configurationFile } from '../uploads/copied-folder.ts';
 import { handOverProgram } from '../uploads/hand-over.ts';
 import { appliedFolders } from './bound-folders.ts';
+import { nodesWithRootFiles, withFirstNodes } from './folders-of-root.ts';
 import { settingsFile, volumesHome } from './names.ts';
 import type { VolumeElement } from './volume-element.ts';
 import { askDataIn } from './volume-kind.ts';
@@ -40,8 +41,9 @@ const withSyncthing = (config: ClusterConfig, nodes: Elements): ReturnType<typeo
 
 export const firstRound = (config: ClusterConfig, observed: Observed): ClusterConfig | undefined => {
   const nodes = [...observed.values()].map(({ elements }) => elements);
+  const isOfRoot = (path: string): boolean => nodesWithRootFiles(path, observed).length > 0;
   const names = withSyncthing(config, nodes).map(({ name }) => name);
-  const [folders, returning] = [foldersToMerge(config, nodes), returningFolders(config, observed)];
+  const [folders, returning] = [foldersToMerge(config, nodes, isOfRoot), returningFolders(config, observed)];
   if (returning.length > 0) {
     const plain = ({ sync, ...service }: ServiceConfig): ServiceConfig => ({
       ...service,
@@ -57,20 +59,24 @@ export const firstRound = (config: ClusterConfig, observed: Observed): ClusterCo
   });
   if (ids.length === 0 || isConfirmed) return undefined;
   const paths = folders.map(({ folder }) => folder);
-  return withCopiedFolders(withPreparedVolumes(config, names), paths);
+  return withCopiedFolders(withPreparedVolumes(withFirstNodes(config, observed), names), paths, paths.filter(isOfRoot));
 };
 
 /**
  * Syncthing copies them so far, or has to merge them first, because the nodes have different files. The other folders of their service wait for the second
  * round, too, unless its volume is in use: a running site would answer 503 while the first start of its address makes the file system.
  */
-const foldersToMerge = (config: ClusterConfig, nodes: Elements): readonly VolumeElement[] => {
+const foldersToMerge = (
+  config: ClusterConfig,
+  nodes: Elements,
+  isOfRoot: (path: string) => boolean,
+): readonly VolumeElement[] => {
   const seen = [...nodes].flatMap((elements) => [...elements.values()].filter((each) => each.kind === 'volume'));
   return config.services.flatMap((service) => {
     const all = boundFoldersOf(service).map((path) => seen.filter(({ folder }) => folder === path));
     const plain = all.filter((own) => own.every(({ dataIn }) => dataIn !== 'volume'));
     const different = plain.filter((own) =>
-      own.some(({ dataIn, files }) => dataIn === 'syncthing' || files !== own[0]?.files),
+      own.some(({ dataIn, files, folder }) => dataIn === 'syncthing' || files !== own[0]?.files || isOfRoot(folder)),
     );
     return (different.length > 0 && plain.length === all.length ? plain : different).flatMap((own) => own.slice(0, 1));
   });

@@ -1,10 +1,10 @@
 # A library's server on Debian 13, as an admin sets it up by hand: nginx and PostgreSQL, with Debian's MediaWiki on
-# php-fpm, and Miniflux, which its package runs as a unit.
+# php-fpm, Miniflux, which its package runs as a unit, and a small program of its own, which runs as root.
 set -e
 export DEBIAN_FRONTEND=noninteractive
 add() { apt-get -qq install --no-install-recommends "$@" >/dev/null; }
 apt-get -qq update
-add postgresql nginx php-fpm php-pgsql cron curl
+add postgresql nginx php-fpm php-pgsql cron curl python3
 systemctl start postgresql
 add dbconfig-pgsql miniflux mediawiki
 
@@ -29,6 +29,25 @@ printf '%s\n' '$wgEnableUploads = true;' '$wgPingback = false;' '$wgRateLimits =
 chown root:www-data /etc/mediawiki/LocalSettings.php
 chmod 640 /etc/mediawiki/LocalSettings.php
 
+cat >/usr/local/bin/loans <<'END'
+#!/usr/bin/python3
+import http.server, os, pathlib
+class Loans(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        self.send_response(200)
+        self.end_headers()
+        self.wfile.write(" ".join(os.listdir("/var/lib/loans")).encode())
+    def do_POST(self):
+        name = self.rfile.read(int(self.headers["Content-Length"])).decode()
+        pathlib.Path("/var/lib/loans", os.path.basename(name)).write_text(name)
+        self.do_GET()
+http.server.ThreadingHTTPServer(("127.0.0.1", 8081), Loans).serve_forever()
+END
+chmod +x /usr/local/bin/loans
+printf '[Service]\nExecStart=/usr/local/bin/loans\nStateDirectory=loans\n[Install]\nWantedBy=multi-user.target\n' \
+  >/etc/systemd/system/desk.service
+systemctl enable --quiet --now desk
+
 openssl req -x509 -newkey rsa:2048 -nodes -days 365 -subj /CN=wiki.library.test \
   -addext subjectAltName=DNS:wiki.library.test,DNS:news.library.test \
   -keyout /etc/ssl/private/library.key -out /etc/ssl/certs/library.pem 2>/dev/null
@@ -50,7 +69,8 @@ END
   ln -s "../sites-available/$1" /etc/nginx/sites-enabled/
 }
 rm /etc/nginx/sites-enabled/default
-site news '  location / { proxy_pass http://127.0.0.1:8080; proxy_set_header Host $host; }'
+site news '  location / { proxy_pass http://127.0.0.1:8080; proxy_set_header Host $host; }
+  location /loans { proxy_pass http://127.0.0.1:8081; }'
 site wiki '  root /var/lib/mediawiki;
   index index.php;
   location ~ \.php$ { include snippets/fastcgi-php.conf; fastcgi_pass unix:/run/php/php8.4-fpm.sock; }'

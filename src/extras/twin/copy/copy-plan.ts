@@ -38,8 +38,12 @@ export const copyPlan = (running: RunningServer, second: RunningServer, service:
   const folders = movedFolders(server);
   const jobFiles = [...new Set(server.jobs.flatMap((job) => (job.package === undefined ? [job.file] : [])))];
   const keepsCertificates = server.certificates.some(({ file }) => file.startsWith('/etc/letsencrypt/'));
+  // Nothing else brings the files of root before their volume is in use: subjects/volume/folders-of-root.ts
+  const { root = [], other = [] } = Object.groupBy(folders.synced, ({ owner }) =>
+    owner === 'root' ? 'root' : 'other',
+  );
   const paths = [
-    ...[...ownFiles(server), ...links(server), ...folders.copied.map(({ path }) => path)],
+    ...[...ownFiles(server), ...links(server), ...[...folders.copied, ...root].map(({ path }) => path)],
     ...keysOfAccounts(server, second),
     ...(keepsCertificates ? ['/etc/letsencrypt'] : []),
     ...server.web.sites.flatMap(({ text }) => certificateFiles(text)),
@@ -56,7 +60,7 @@ export const copyPlan = (running: RunningServer, second: RunningServer, service:
     empty: [...new Set([...workFolders(server), ...sessionFolders(server)])].filter(isPlain),
     odd: paths.filter((path) => !isPlain(path)),
     without: [
-      ...folders.synced.map(({ path }) => path),
+      ...other.map(({ path }) => path),
       ...server.folders.ofDatabases,
       ...foldersOfStacks(server),
       ...ofRelais,

@@ -15,6 +15,8 @@ export interface AddedUnit {
   readonly user: string;
   /** Its WorkingDirectory=. */
   readonly folder: string;
+  /** Its StateDirectory= and ReadWritePaths=, if it has any. */
+  readonly writes?: readonly string[];
   /** The last ExecStart=, without passwords. */
   readonly command: string;
   readonly environmentFiles: readonly string[];
@@ -53,6 +55,11 @@ export const units = lookBy('units', programText(import.meta.url, './units.pl'),
             ([, value = '']) => value,
           );
         const state = states.get(name);
+        const words = (key: string): readonly string[] => all(key).flatMap((each) => each.match(/[^\s"]+/g) ?? []);
+        const writes = [
+          ...words('StateDirectory').map((each) => `/var/lib/${each.split(':')[0]}`),
+          ...words('ReadWritePaths').map((each) => each.replace(/^[-+]+/, '')),
+        ];
         return {
           ...{ name, file },
           isRunning: state?.active === 'active',
@@ -60,6 +67,7 @@ export const units = lookBy('units', programText(import.meta.url, './units.pl'),
           configuresNetwork: ofNetwork.test(text),
           user: all('User').at(-1) ?? '',
           folder: all('WorkingDirectory').at(-1) ?? '',
+          ...(writes.length > 0 && { writes }),
           command: hideSecrets(all('ExecStart').at(-1) ?? ''),
           environmentFiles: all('EnvironmentFile').map((each) => each.replace(/^-/, '')),
           when: all('On\\w+'),

@@ -1,0 +1,55 @@
+/**
+ * Syncthing never runs as root, so nothing merges a folder of root before it moves onto its volume. The volume gets the files of the node that serves, and
+ * the other node sets its own aside. So that node has to be the right one.
+ */
+import type { ClusterConfig, ServiceConfig } from '../../config/cluster-config.ts';
+import { boundFoldersOf } from '../../config/mirrored-folders.ts';
+import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
+import type { Observed } from '../../plan/observed.ts';
+import { foldersSeenIn } from '../uploads/copied-folders-kind.ts';
+
+/** The nodes on which it belongs to root, and has files. */
+export const nodesWithRootFiles = (path: string, observed: Observed): readonly string[] =>
+  [...observed].flatMap(([node, { elements }]) => {
+    const folder = foldersSeenIn(elements.get('bound-folders'))?.folders.get(path);
+    return folder?.user === 'root' && folder.isFilled ? node : [];
+  });
+
+/** For the first round of a new cluster: a service starts where its files are, unless both nodes have different ones. */
+export const withFirstNodes = (config: ClusterConfig, observed: Observed): ClusterConfig => {
+  if ([...observed.values()].some(({ applied }) => applied !== undefined)) return config;
+  const areEqual = (id: string): boolean => {
+    const seen = [...observed.values()].map(({ elements }) => elements.get(id));
+    return new Set(seen.map((each) => (each?.kind === 'volume' ? each.files : each))).size === 1;
+  };
+  const withFirst = (service: ServiceConfig): ServiceConfig => {
+    const found = boundFoldersOf(service).map((path) => ({ path, nodes: nodesWithRootFiles(path, observed) }));
+    const unequal = found.filter(({ path }) => !areEqual(`volume ${service.name} ${path}`));
+    if (unequal.some(({ nodes }) => nodes.length > 1)) return service;
+    const prefer = service.prefer ?? [...unequal, ...found].flatMap(({ nodes }) => nodes)[0];
+    return prefer === undefined ? service : { ...service, prefer };
+  };
+  return { ...config, services: config.services.map(withFirst) };
+};
+
+/** @param filled the nodes with files in a folder that is not on the volume yet. @param holder the node with the address */
+export const judgeFolderOfRoot = (
+  path: string,
+  { name, prefer, place }: ServiceConfig,
+  filled: readonly string[],
+  holder: string | undefined,
+): readonly Diagnostic[] => {
+  const serving = holder ?? prefer;
+  if (filled.length === 0 || (filled.includes(serving ?? '') && (prefer ?? serving) === serving)) return [];
+  const node = filled.length === 1 ? filled[0] : 'NODE';
+  return [
+    fault('check/folder-of-root', {
+      place,
+      message: `${path} belongs to root, and has files on ${filled.join(' and ')}. Its volume gets only those of the node that serves ${name} during this apply.`,
+      remedy: [
+        `Name the node whose files count, at the service: prefer: ${node}`,
+        ...(holder === undefined ? [] : [`If another one serves, type first: relais move ${name} ${node}`]),
+      ].join('\n'),
+    }),
+  ];
+};
