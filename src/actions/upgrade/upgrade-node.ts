@@ -142,7 +142,9 @@ export const upgradePackages = (
     remedy: [
       'Fix the error below on that node. To continue: relais upgrade',
       ...(apart.length > 0 && enginesOf(on.config).length > 0
-        ? ['The scripts had a copy of the database, and no network. If a package needs the network, and has no database, type there: dpkg --configure PACKAGE']
+        ? [
+            'The scripts had a copy of the database, and no network. If a package needs the network, and has no database, type there: dpkg --configure PACKAGE',
+          ]
         : ['If packages are incomplete, type there: dpkg --configure -a; apt-get -f install']),
     ].join('\n'),
   });

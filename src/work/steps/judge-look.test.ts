@@ -59,3 +59,10 @@ it('says what is missing at the end of the time', () => {
   const verdict = judgeLook(lookWith([fault('status/no-answer', about)], 90_001), firstLook, expected);
   expect(verdict).toMatchObject({ kind: 'given up', why: 'The cluster is not whole after 90 s', open: [about] });
 });
+
+it('waits only as for a warning for an error that was there before the work', () => {
+  const broken = fault('status/no-page', about);
+  const judge = (endedMs: number, known: readonly Diagnostic[]) =>
+    judgeLook(lookWith([broken], endedMs), firstLook, { ...expected, known }).kind;
+  expect([judge(1000, [broken]), judge(16_000, [broken]), judge(16_000, [])]).toEqual(['wait', 'settled', 'wait']);
+});

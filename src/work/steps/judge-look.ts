@@ -88,13 +88,18 @@ export const judgeLook = (whole: Look, before: Before, expected: Expected): Verd
   return { kind: 'wait', message: first.message, before: { ...before, ...now } };
 };
 
-/** A node that could not take over may be catching up, which the next step needs. */
+/** A node that could not take over may be catching up, which the next step needs. The work may have cured an error, so that gets the time of a warning. */
 const withoutKnown = (look: Look, { known = [] }: Expected): Look => {
   const isKnown = ({ code, host, severity, place }: Diagnostic): boolean =>
-    severity === 'warning' &&
-    !forbidsLoss(code) &&
-    known.some((each) => each.code === code && each.host === host && each.place?.line === place?.line);
-  return { ...look, status: { ...look.status, findings: look.status.findings.filter((each) => !isKnown(each)) } };
+    known.some(
+      (each) =>
+        each.code === code && each.host === host && each.place?.line === place?.line && each.severity === severity,
+    );
+  const findings = look.status.findings.flatMap((each): readonly Diagnostic[] => {
+    if (!isKnown(each)) return [each];
+    return isFault(each) || forbidsLoss(each.code) ? [{ ...each, severity: 'warning' }] : [];
+  });
+  return { ...look, status: { ...look.status, findings } };
 };
 
 /** The request may have waited for an application that this apply has restarted. Only the next one shows what visitors get. */
