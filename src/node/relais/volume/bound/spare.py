@@ -8,6 +8,7 @@ What is written there reaches no visitor. It is saved before it is replaced, in 
     changed-on-spare/PATH      the last content of each file that was written there since
 """
 
+import glob
 import os
 import shutil
 import time
@@ -90,6 +91,9 @@ def save_changes(volume: Volume, folder: BoundFolder, plain: str, source: str) -
     """Saves the files of the plain folder that neither are in `source`, nor came from the volume."""
     stamp, first = stamp_of(volume, folder["path"]), f"{volume.home}/before-volume-{BEGAN}"
     is_first = not os.path.exists(stamp)
+    # Syncthing's marker has only lists of names, unless it has a folder.
+    if os.path.isdir(marker := f"{plain}/.stfolder") and not glob.glob(f"{glob.escape(marker)}/*/"):
+        run("rm", "-rf", "--one-file-system", f"{plain}/.stignore", marker)
     for name in (each for each in OF_SYNCTHING if os.path.lexists(f"{plain}/{each}")):
         os.makedirs(first + folder["path"], exist_ok=True)
         shutil.move(f"{plain}/{name}", f"{first}{folder['path']}/{name}")
