@@ -17,6 +17,8 @@ export interface CliContext {
   readonly told?: (diagnostics: readonly Diagnostic[]) => void;
   /** Present if quick steps go only to a log. `show` is standard error without that log. */
   readonly steps?: { readonly log: StepLog; readonly show: (text: string) => void };
+  /** Present if a note is printed only once. It has the messages of those that were. */
+  readonly noted?: Set<string>;
   /** Colours are wanted: TTY, NO_COLOR and FORCE_COLOR considered. */
   readonly colour: boolean;
   /** Current width of the terminal behind standard error; undefined or absent when there is none. */

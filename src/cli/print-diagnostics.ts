@@ -6,7 +6,14 @@ import { rememberedSource } from '../diagnostic/source-texts.ts';
 import { hideInSource } from '../formats/hide-in-source.ts';
 import type { CliContext } from './cli-context.ts';
 
-export const printDiagnostics = (found: readonly Diagnostic[], cliContext: CliContext): void => {
+const withoutNoted = (all: readonly Diagnostic[], { noted }: CliContext): readonly Diagnostic[] => {
+  const found = all.filter(({ severity, message }) => severity !== 'note' || !noted?.has(message));
+  for (const { message } of found) noted?.add(message);
+  return found;
+};
+
+export const printDiagnostics = (all: readonly Diagnostic[], cliContext: CliContext): void => {
+  const found = withoutNoted(all, cliContext);
   if (found.length === 0) return;
   const file = cliContext.about?.file ?? 'relais.yaml';
   const diagnostics = found.map((each) => ({ ...each, remedy: nameFile(each.remedy, file) }));
@@ -15,7 +22,8 @@ export const printDiagnostics = (found: readonly Diagnostic[], cliContext: CliCo
 };
 
 /** Prints one line for each risk that does not stop the command. */
-export const printBriefly = (diagnostics: readonly Diagnostic[], cliContext: CliContext): void => {
+export const printBriefly = (all: readonly Diagnostic[], cliContext: CliContext): void => {
+  const diagnostics = withoutNoted(all, cliContext);
   cliContext.told?.(diagnostics);
   cliContext.err(renderBriefly(diagnostics, optionsFor(diagnostics, cliContext)));
 };

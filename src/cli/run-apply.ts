@@ -138,8 +138,9 @@ export const runApply = async (
   options: ApplyOptions = {},
 ): Promise<void> => {
   let round: Round = 'first';
+  const once = { ...cliContext, noted: new Set<string>() };
   for (let attempt = 1; ; attempt++) {
-    const end = await applyOnce(file, output, mode, cliContext, options, round);
+    const end = await applyOnce(file, output, mode, once, options, round);
     if (end === 'ended') return;
     if (end === 'goes on') {
       cliContext.err('The second round follows.\n');
