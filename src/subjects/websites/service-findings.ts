@@ -3,7 +3,7 @@
 import { errorLogOf, errorLogsOf } from '../../config/error-log.ts';
 import { readyAttribute, serverClone, serverId, serverOf, serversOf } from '../../config/servers.ts';
 import type { SiteConfig } from '../../config/site-config.ts';
-import { type Diagnostic, fault, warning } from '../../diagnostic/diagnostic.ts';
+import { type Diagnostic, fault, note, warning } from '../../diagnostic/diagnostic.ts';
 import { awaitedToStart } from '../../work/status/findings/membership.ts';
 import type { Find } from '../../work/status/judged.ts';
 import { othersFirst } from '../../work/status/judged.ts';
@@ -46,35 +46,49 @@ export const silentInstances: Find = ({ config, answers }, judged) => {
     const what = kind.unit === '' ? serverId({ unit }) : kind.title;
     const active = resources.find(({ id }) => id === serverId(server))?.active ?? [];
     const sites = services.flatMap(({ server }) => server?.sites ?? []);
-    // Its pages need the database, whose own finding names the cause.
-    const waitsForDatabase = (name: string): boolean =>
-      config.services.some((one) => one.databases !== undefined && services.some(({ name }) => name === one.name)) &&
-      databasesIn(judged).some((database) =>
-        database.nodes.some(
-          ({ node, state }) => node === name && state !== 'ready' && !(state === 'standby' && lacksProgram(name)),
-        ),
+    const hasDatabase = config.services.some(
+      (one) => one.databases !== undefined && services.some(({ name }) => name === one.name),
+    );
+    const judge = (host: string): readonly Diagnostic[] => {
+      const answer = answers.get(host);
+      const databases = (hasDatabase ? databasesIn(judged) : []).flatMap((each) => each.nodes);
+      const cause = blameForPages(
+        databases.flatMap(({ node, state }) => (node === host ? state : [])),
+        answer?.kind === 'reached' ? [...(answer.pageAnswers?.values() ?? [])].map(({ status }) => status) : [],
       );
-    // A page that writes gives HTTP 500 on PostgreSQL's standby. 502 and 503 mean that its program is not there.
-    const lacksProgram = (name: string): boolean => {
-      const answer = answers.get(name);
-      const pages = answer?.kind === 'reached' ? [...(answer.pageAnswers?.values() ?? [])] : [];
-      return pages.some(({ status }) => status === 502 || status === 503);
+      if (cause === 'database') return [];
+      const log = kind.unit === '' ? `journalctl -u ${unit}` : readLog(errorLogsOf(kind, sites));
+      return [
+        cause === 'perhaps a write'
+          ? note('status/spare-unproven', {
+              host,
+              message: `A page of ${what} gives HTTP 500 on ${host}, where PostgreSQL only reads. So nothing shows that ${host} could serve it.`,
+              remedy: `If that page writes, name one that only reads, at its site: expect: { path: /PAGE }. To see the reason, type on ${host}: ${log}`,
+            })
+          : warning('status/instance-silent', {
+              host,
+              message: `${what} runs on ${host}, but does not answer as expected. Visitors are sent to another node if one answers.`,
+              remedy: `To see the reason, type on ${host}: ${log}. When it answers again, ${host} is used again by itself.`,
+            }),
+      ];
     };
     return nodes
       .filter(
         ({ name, attributes }) =>
-          attributes.get(readyAttribute(server)) === '0' &&
-          active.some((each) => each.node === name) &&
-          !waitsForDatabase(name),
+          attributes.get(readyAttribute(server)) === '0' && active.some((each) => each.node === name),
       )
-      .map(({ name }) =>
-        warning('status/instance-silent', {
-          host: name,
-          message: `${what} runs on ${name}, but does not answer as expected. Visitors are sent to another node if one answers.`,
-          remedy: `To see the reason, type on ${name}: ${kind.unit === '' ? `journalctl -u ${unit}` : readLog(errorLogsOf(kind, sites))}. When it answers again, ${name} is used again by itself.`,
-        }),
-      );
+      .flatMap(({ name }) => judge(name));
   });
+};
+
+/** For a node whose pages fail. A database has its own finding. 502 and 503 mean that a program is not there. */
+export const blameForPages = (
+  databaseStates: readonly string[],
+  statuses: readonly number[],
+): 'database' | 'perhaps a write' | 'server' => {
+  if (databaseStates.some((state) => state !== 'ready' && state !== 'standby')) return 'database';
+  if (!databaseStates.includes('standby') || statuses.some((each) => each === 502 || each === 503)) return 'server';
+  return statuses.includes(500) ? 'perhaps a write' : 'database';
 };
 
 /** A file is read; what keeps its log in the journal names the command itself. */

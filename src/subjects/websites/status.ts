@@ -38,6 +38,7 @@ export const status: StatusPart = {
       ['status/served-elsewhere', 'a node without the address answers for it'],
       ['status/instance-missing', 'a server does not run on a node, which could not take over'],
       ['status/instance-silent', 'a server runs on a node, but its page has errors there'],
+      ['status/spare-unproven', 'a page fails next to PostgreSQL’s standby, perhaps because it writes'],
       ['status/page-refused-elsewhere', 'a node serves a page to itself, but not to other machines'],
       ['status/page-missing-elsewhere', 'a page would have errors after a move'],
       [
