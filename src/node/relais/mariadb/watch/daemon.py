@@ -23,6 +23,7 @@ from relais.mariadb.watch.journal import find_damage, has_found_group
 from relais.mariadb.watch.readiness import Readiness
 from relais.mariadb.watch.repair import Repair
 from relais.mariadb.watch.resume import Resume
+from relais.system.failed_services import start_failed_services
 from relais.system.package import Inputs
 
 # The time in these states counts as one: since it left the group.
@@ -124,6 +125,8 @@ class Watcher:
                 note(f"mariadb.service: {state}; writes go to another node")
             elif self.state:
                 note(f"MariaDB is {state} here")
+            if state == "ready":
+                start_failed_services()
             self.state = state
         if status.members and state in ("ready", "full") and clock() - (self.member_at or 0) > 30:
             save(MEMBER_AT, f"{clock()}\n")

@@ -18,6 +18,7 @@ from relais.postgresql.watch.follow import Follower, is_settled
 from relais.postgresql.watch.frozen import hangs, kill_server
 from relais.postgresql.watch.leader_lock import step_back
 from relais.system.addresses import find_held, find_present
+from relais.system.failed_services import start_failed_services
 from relais.system.locks import is_worked_on
 from relais.system.paths import PROGRAMS
 from relais.system.process import DEVNULL, start
@@ -57,6 +58,8 @@ class Watcher:
         if state != self.state:
             if self.state:
                 note(f"PostgreSQL is {state} here")
+            if state in ("ready", "standby"):
+                start_failed_services()
             self.state, self.since, self.entered = state, time.time(), time.monotonic()
         is_new = state != self.current.get("state")
         found["since"] = int(self.since)
