@@ -77,12 +77,15 @@ const twin: StoryEvent = {
   happen: async (scene) => {
     const [{ readAll }, { web1, web2, arbiter, addresses }] = [scene.admin, scene.network];
     let output = '';
-    const { failures, findMissing } = await workDuring(at(web1), async () => {
-      await readAll('twin', web1, web2, '--address', addresses[0], '--arbiter', arbiter, '--yes');
-      output = await readAll('apply', '--yes');
-    });
+    const { failures, findMissing } = await workDuring(
+      at(web1),
+      async () => {
+        await readAll('twin', web1, web2, '--address', addresses[0], '--arbiter', arbiter, '--yes');
+        output = await readAll('apply', '--yes');
+      },
+      4000,
+    );
     expect([failures, await findMissing(atAddress(scene))]).toEqual([[], []]);
-    process.stdout.write(output);
     expect(output.trim().split('\n').length, output).toBeLessThanOrEqual(60);
     scene.nodes = ['web1', 'web2'];
   },
@@ -93,9 +96,12 @@ const drill: StoryEvent = {
   happen: async (scene) => {
     const [{ run }, { web1, web2 }] = [scene.admin, scene.network];
     await quickenStore(scene, '/var/lib/relais-store/clusters/news');
-    const { stdout, stderr } = await run('twin', '--compare', web1, web2);
-    process.stdout.write(stdout + stderr);
-    expect(stdout).toMatch(/^[1-9]\d* of \d+ pages are the same/m);
+    const { stdout } = await run('twin', '--compare', web1, web2);
+    expect(stdout).toMatch(/^[1-9]\d+ of \d+ pages are the same/m);
+    // Miniflux writes a session for its login page, which a standby refuses.
+    expect(
+      stdout.match(/^ +https?:\S+/gm)?.filter((each) => !/news.library.test\/(loans)?:$/.test(each)) ?? [],
+    ).toEqual([]);
     // Its verdict depends on seconds, which stories do not measure.
     expect((await run('drill', 'stop-cluster', '--yes')).stdout).toMatch(/then web2 served/);
   },

@@ -30,11 +30,11 @@ LogLevelMax=notice
 `;
 
 const timer = `[Unit]
-Description=Reads large folders with programs and pages every ten minutes
+Description=Reads large folders with programs and pages four times an hour
 
 [Timer]
 OnActiveSec=30
-OnUnitInactiveSec=600
+OnUnitInactiveSec=900
 
 [Install]
 WantedBy=timers.target

@@ -37,6 +37,8 @@ PACKAGE_LISTS = ("/var/lib/dpkg/status", "/var/lib/apt/extended_states", "/var/l
 QUICK_NAMES = 3000
 # Folders past this many names in all are not read: each name takes a kilobyte of memory.
 MOST_NAMES = 200_000
+# Such a folder is counted again after this time.
+RECOUNT_S = 6 * 3600
 
 
 class CachedFolder(TypedDict):
@@ -68,13 +70,17 @@ def summary(walk: Walk, most_names: int) -> dict[str, object]:
         if known["names"] > most_names and not is_refresh:
             continue
         began = int(time.time()) - 1
+        if known["mark"] == "too large" and is_same_setup and 0 <= began - known.get("readAt", 0) < RECOUNT_S:
+            continue
         is_known = is_same_setup and known["names"] <= most_names and "readAt" in known
-        if is_known and not walk.has_changed(folder, known["readAt"]):
+        if is_known and known["mark"] != "too large" and not walk.has_changed(folder, known["readAt"]):
             most_names -= known["names"]
             continue
         entries = list(itertools.islice(walk.entries(folder), most_names + 1))
         if len(entries) > most_names:
-            folders[folder] = {"names": len(entries), "mark": "too large" if is_refresh else None}
+            folders[folder] = {"names": len(entries), "mark": None}
+            if is_refresh:
+                folders[folder] = {"names": len(entries), "mark": "too large", "readAt": began}
             continue
         most_names -= len(entries)
         if known.get("version") != version_of(entries) or "programs" not in known:
