@@ -5,10 +5,10 @@ const ofDpkg = (lines: readonly string[]): readonly string[] | undefined => {
   const at = lines.findIndex((line) => /^dpkg: (error processing|unrecoverable fatal error)/.test(line));
   if (at < 0) return undefined;
   const begin = lines.slice(0, at).findLastIndex((line) => /^(Setting up|Unpacking|Removing) /.test(line));
-  const said = lines.slice(Math.max(0, begin), at);
+  const printed = lines.slice(Math.max(0, begin), at);
   const end = lines.findIndex((line, index) => index > at && !line.startsWith(' '));
   // A stack trace has its message at the start, and a script its last words at the end.
-  const ofScript = said.length > 13 ? [...said.slice(0, 6), '…', ...said.slice(-6)] : said;
+  const ofScript = printed.length > 13 ? [...printed.slice(0, 6), '…', ...printed.slice(-6)] : printed;
   return [...ofScript, ...lines.slice(at, end < 0 ? undefined : end).slice(0, 4)];
 };
 
