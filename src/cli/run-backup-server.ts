@@ -128,7 +128,7 @@ const planText = (
   { engines, folders, bytes, hasDocker }: BackupsPlan,
   { store, keepDays }: BackupOptions,
 ): string =>
-  `${name} sends to ${store.name}, which keeps every moment of ${keepDays} days:
+  `${name} sends to ${store.name}, which keeps its backups for ${keepDays} days:
   ${printableLine([...folders.map((each) => each.path), '/etc'].join(', '), 2000)} (${sizeText(bytes)})
 ${engines.map((engine) => `  ${engine.title} with its log${engine.name === 'mariadb' ? '. It restarts once for that, and its writes get slower: docs/backups.md' : ''}\n`).join('')}${hasDocker ? ofDocker : ''}`;
 

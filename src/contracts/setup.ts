@@ -40,6 +40,8 @@ export const etcSchema = z.object({
   installed: names,
   /** Packages that were not installed only for another one. */
   chosen: names,
+  /** Of those. */
+  versions: z.record(z.string(), z.string()).readonly().optional(),
   /** Crontabs, and the files and links in /etc that people have changed or added, or that packages have generated. */
   own: marks,
   /** For those, and for the folders of links that enable something: seconds since 1970. 0 for a file as a package's script has made it. */

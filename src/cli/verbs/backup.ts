@@ -150,7 +150,7 @@ const addSingleServer = (parent: Command, cliContext: CliContext): void => {
     .argument(...server)
     .requiredOption('--to <store>', 'sftp://USER@HOST/FOLDER or s3://HOST/BUCKET/FOLDER')
     .option('--password-file <file>', 'default: ./backup-password, which is made if it is missing')
-    .option('--keep <days>', 'for how many days the store keeps every moment; default: 14', readDays)
+    .option('--keep <days>', 'for how many days the store keeps its backups; default: 14', readDays)
     .option('--also <folder...>', 'further folders on the server')
     .option('-y, --yes', 'do not ask')
     .action(async (destination: string, flags: StartFlags) => {

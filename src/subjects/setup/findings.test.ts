@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { readConfig } from '../../config/read-config.ts';
 import type { Setup } from '../../facts/setup/setup.ts';
-import { compareNodes } from './findings.ts';
+import { compareNodes, compareVersions } from './findings.ts';
 
 const configWith = (site: string, more = ''): ClusterConfig =>
   readConfig(
@@ -60,4 +60,13 @@ describe('a difference', () => {
     ]);
     expect(found(configWith('conf: ./shop.conf', 'mayDiffer: [/etc/town/a*, /etc/new]'), serving, spare)).toEqual([]);
   });
+});
+
+it('names a package that only one node has upgraded, but no kernel, and none that one lacks', () => {
+  const on = (node: string, versions: Setup['versions']) => ({ node, setup: { ...empty, versions } });
+  const one = on('one', { redmine: '6.1', curl: '8', 'linux-image-amd64': '6.13', tcpdump: '4' });
+  const two = on('two', { redmine: '6.0', curl: '8', 'linux-image-amd64': '6.12' });
+  expect(compareVersions(configWith('root: ./site'), one, two).map(({ message }) => message)).toEqual([
+    'one and two have different versions of redmine (6.1 and 6.0).',
+  ]);
 });

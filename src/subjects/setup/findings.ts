@@ -3,7 +3,7 @@ import { fileWord, quote } from '../../command/quote.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { type Diagnostic, note, warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
-import { isSwitch, ofSites } from '../../facts/setup/of-machine.ts';
+import { isSwitch, ofHardware, ofSites } from '../../facts/setup/of-machine.ts';
 import {
   firstOf,
   isBound,
@@ -38,7 +38,22 @@ export const differentNodes: Find = (observed, judged) => {
   if (serving === undefined || /^(apply|rollback|upgrade|level)$/.test(judged.workUnderWay?.doing ?? '')) return [];
   return others
     .filter(({ setup }) => setup.debian === serving.setup.debian)
-    .flatMap((spare) => compareNodes(observed.config, serving, spare));
+    .flatMap((spare) => [
+      ...compareNodes(observed.config, serving, spare),
+      ...compareVersions(observed.config, serving, spare),
+    ]);
+};
+
+/** Only a note: unattended-upgrades reaches the nodes hours apart. */
+export const compareVersions = ({ file, place }: ClusterConfig, serving: Seen, spare: Seen): readonly Diagnostic[] => {
+  const different = Object.entries(serving.setup.versions ?? {}).flatMap(([name, version]) => {
+    const other = spare.setup.versions?.[name] ?? version;
+    return other === version || ofHardware.test(name) ? [] : visible(`${name} (${version} and ${other})`);
+  });
+  if (different.length === 0) return [];
+  const message = `${serving.node} and ${spare.node} have different versions of ${firstOf(different, 4)}.`;
+  const remedy = `After a failover, an application might not fit its data. To upgrade both: relais upgrade${fileWord(file)}`;
+  return [note('status/versions-differ', { host: spare.node, place, message, remedy })];
 };
 
 export const compareNodes = (config: ClusterConfig, serving: Seen, spare: Seen): readonly Diagnostic[] => {

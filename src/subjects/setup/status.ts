@@ -32,6 +32,7 @@ export const status: StatusPart = {
         'status/change-not-taken',
         'a spare could not [follow a change](daily-work.md#a-spare-that-has-everything), or went back',
       ],
+      ['status/versions-differ', 'a package was upgraded on one node only'],
       ['status/not-compared', 'a folder has too many files to be compared between the nodes'],
       ['status/replaced-by-level', '`relais level` has kept the files that it replaced'],
     ],

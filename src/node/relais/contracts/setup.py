@@ -26,6 +26,7 @@ class Origin(TypedDict):
 class Etc(TypedDict):
     installed: list[str]
     chosen: list[str]
+    versions: NotRequired[dict[str, str]]
     own: dict[str, str]
     changedAt: NotRequired[dict[str, int]]
     packaged: list[str]

@@ -34,6 +34,7 @@ def sums_of_ucf() -> tuple[dict[str, str], dict[str, str]]:
 
 def packages_and_settings(walk: Walk, entries: Sequence[tuple[str, os.stat_result]]) -> Etc:
     status = [each for each in text_of("/var/lib/dpkg/status").split("\n\n") if " ok installed\n" in each]
+    versions = dict(re.findall(r"^Package: (\S+)\n(?:.+\n)*?Version: (\S+)", "\n\n".join(status), re.M))
     installed = {name for each in status for name in re.findall(r"^Package: (\S+)", each, re.M)}
     states = text_of("/var/lib/apt/extended_states")
     automatic = set(re.findall(r"^Package: (\S+)\n(?:.+\n)*?Auto-Installed: 1", states, re.M))
@@ -59,6 +60,7 @@ def packages_and_settings(walk: Walk, entries: Sequence[tuple[str, os.stat_resul
     return {
         "installed": sorted(installed),
         "chosen": sorted(installed - automatic),
+        "versions": {name: version for name, version in versions.items() if name not in automatic},
         "own": own,
         "changedAt": changed_at,
         "packaged": packaged,
