@@ -99,7 +99,7 @@ export const twinFile = (server: RunningServer, findings: readonly Diagnostic[],
             ? `new, beside ${first?.address}: visitors come here once the DNS names it`
             : `until now that of ${first?.name}: visitors come here as before, also when a machine fails`,
         ),
-    ...(isNew ? preferLines(first, engines, movedFolders(server)) : []),
+    ...(isNew ? preferLines(first, engines) : []),
     ...tlsLines(sites?.tls ?? { kind: 'none' }),
     ...databaseLines(engines, databases, stacks, arbiter),
     ...(isDoorWord(address) ? [] : sshLines(server)),
@@ -142,13 +142,8 @@ const backupsLines = (server: RunningServer, arbiter: string | undefined): reado
 };
 
 /** PostgreSQL stays where it accepts writes, and the address with it. */
-/** It also says whose folders of root count. */
-const preferLines = (
-  first: TwinNode | undefined,
-  engines: readonly string[],
-  { synced }: MovedFolders,
-): readonly string[] =>
-  first === undefined || (engines.includes('postgresql') && synced.every(({ owner }) => owner !== 'root'))
+const preferLines = (first: TwinNode | undefined, engines: readonly string[]): readonly string[] =>
+  first === undefined || engines.includes('postgresql')
     ? []
     : [
         line(

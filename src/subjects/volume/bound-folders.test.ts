@@ -67,10 +67,13 @@ const confirmed = { elements: { [`volume web ${uploads}`]: '', [`volume web ${li
 
 /** @param answer `volume`, `syncthing`, or `none` and a digest */
 const nodeWith = (answer: string, applied?: object) => {
-  const [dataIn, files] = answer.split(' ');
+  const [dataIn, files, isOfTwin] = answer.split(' ');
   const elements = [uploads, live].map(
     (folder) =>
-      [`volume web ${folder}`, { kind: 'volume', name: 'web', isBound: true, folder, dataIn, files }] as const,
+      [
+        `volume web ${folder}`,
+        { kind: 'volume', name: 'web', isBound: true, folder, dataIn, files, isOfTwin },
+      ] as const,
   );
   return { elements: new Map(elements), applied };
 };
@@ -113,6 +116,7 @@ describe('an apply', () => {
     it.each([
       ['files on the second node', [withRoot('a', false), withRoot('b', true)], 'web2'],
       ['the same files', [withRoot('a', true), withRoot('a', true)], 'web1'],
+      ['a copy by twin', [withRoot('a twin', true), withRoot('b', true)], 'web2'],
       ['different files', [withRoot('a', true), withRoot('b', true)], undefined],
     ])('and %s begins without Syncthing for it', (_, nodes, prefer) => {
       const first = firstRound(configOf(), observe(...nodes)) ?? configOf();

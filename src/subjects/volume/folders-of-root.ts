@@ -18,13 +18,18 @@ export const nodesWithRootFiles = (path: string, observed: Observed): readonly s
 /** For the first round of a new cluster: a service starts where its files are, unless both nodes have different ones. */
 export const withFirstNodes = (config: ClusterConfig, observed: Observed): ClusterConfig => {
   if ([...observed.values()].some(({ applied }) => applied !== undefined)) return config;
-  const areEqual = (id: string): boolean => {
-    const seen = [...observed.values()].map(({ elements }) => elements.get(id));
-    return new Set(seen.map((each) => (each?.kind === 'volume' ? each.files : each))).size === 1;
-  };
   const withFirst = (service: ServiceConfig): ServiceConfig => {
-    const found = boundFoldersOf(service).map((path) => ({ path, nodes: nodesWithRootFiles(path, observed) }));
-    const unequal = found.filter(({ path }) => !areEqual(`volume ${service.name} ${path}`));
+    const found = boundFoldersOf(service).map((path) => {
+      const seenOn = (node: string) => {
+        const element = observed.get(node)?.elements.get(`volume ${service.name} ${path}`);
+        return element?.kind === 'volume' ? element : undefined;
+      };
+      const filled = nodesWithRootFiles(path, observed);
+      const originals = filled.filter((node) => !seenOn(node)?.isOfTwin);
+      const isEqual = new Set([...observed.keys()].map((node) => seenOn(node)?.files)).size === 1;
+      return { isEqual, nodes: originals.length > 0 ? originals : filled };
+    });
+    const unequal = found.filter(({ isEqual }) => !isEqual);
     if (unequal.some(({ nodes }) => nodes.length > 1)) return service;
     const prefer = service.prefer ?? [...unequal, ...found].flatMap(({ nodes }) => nodes)[0];
     return prefer === undefined ? service : { ...service, prefer };

@@ -14,6 +14,8 @@ export interface VolumeElement {
   readonly dataIn?: 'volume' | 'syncthing' | 'none';
   /** Only in the actual element of a bound folder with `none`: a digest of the names, sizes and times of its files. */
   readonly files?: string;
+  /** With `files`: `relais twin` has made this machine as a copy of another one. */
+  readonly isOfTwin?: true;
 }
 
 /** The folders of all services, for their owners. */

@@ -19,9 +19,10 @@ const askFolderIn = (name: string, folder: string): Command =>
     script(
       `if grep -qsxF -- "$2" "$1/folders"; then echo volume; elif [ -e "$2/.stfolder" ]; then echo syncthing; else
 files=$([ ! -e "$2" ] || find "$2" -ignore_readdir_race ! -type d -printf '%P %s %Ts\\n') || exit
-echo "none $(printf %s "$files" | LC_ALL=C sort | sha256sum | cut -c 1-32)"; fi`,
+echo "none $(printf %s "$files" | LC_ALL=C sort | sha256sum | cut -c 1-32)$([ ! -e "$3" ] || echo ' twin')"; fi`,
       `${volumesHome}/${name}`,
       folder,
+      '/var/lib/before-copy/first-copied',
     ),
     600_000,
   );
@@ -32,10 +33,10 @@ export const volumeKind: ElementKind<VolumeElement> = {
   id: ({ name, folder, isBound }) => (isBound ? `volume ${name} ${folder}` : `volume ${name}`),
   query: ({ name, folder, isBound }) => (isBound ? askFolderIn : askDataIn)(name, folder),
   read: ({ stdout }, desired) => {
-    const [place, files] = stdout.trim().split(' ');
+    const [place, files, made] = stdout.trim().split(' ');
     const dataIn = (['volume', 'syncthing', 'none'] as const).find((each) => each === place);
     if (dataIn === undefined) throw new Unclear('its answer is empty');
-    return { ...desired, dataIn, ...(files && { files }) };
+    return { ...desired, dataIn, ...(files && { files }), ...(made === 'twin' && { isOfTwin: true as const }) };
   },
   change: () => undefined,
 };
