@@ -108,10 +108,14 @@ const queryAfter = (lately: Reached): Query<Reached> => {
 /** A login outlasts the first seconds of a shutdown. The units that have stopped by then are no faults of the node. */
 const unlessShuttingDown = ({ queries, read }: Query<Reached>): Query<NodeAnswers> => ({
   queries: [...queries, { ...command('systemctl', 'is-system-running'), name: 'system-state' }],
-  read: (answers) =>
-    answers.at(-1)?.stdout.trim() === 'stopping'
-      ? { kind: 'not-reached', reason: 'shutting-down', detail: 'It shuts down.' }
-      : read(answers.slice(0, -1)),
+  read: (answers) => {
+    const state = answers.at(-1)?.stdout.trim();
+    if (state === 'stopping') return { kind: 'not-reached', reason: 'shutting-down', detail: 'It shuts down.' };
+    return {
+      ...read(answers.slice(0, -1)),
+      ...((state === 'starting' || state === 'initializing') && { isBooting: true }),
+    };
+  },
 });
 
 interface AskOptions {

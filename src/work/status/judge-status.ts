@@ -26,7 +26,7 @@ import type {
 import { findingList } from './findings/finding-list.ts';
 import type { Judged, Shown } from './judged.ts';
 import { othersFirst } from './judged.ts';
-import type { Observed } from './observed.ts';
+import type { NodeAnswers, Observed } from './observed.ts';
 import { primitiveIds } from './primitive-ids.ts';
 import type { ClusterView, NodeView } from './queries/cluster-view.ts';
 import type { QuorumView } from './queries/quorum.ts';
@@ -151,19 +151,22 @@ const judgeNode = (
   const answer = answers.get(name);
   const reached = answer?.kind === 'reached' ? answer : undefined;
   const carried = reached?.interfaces?.addresses ?? [];
+  const carries = config.services
+    .flatMap(addressesOf)
+    .map(({ ip }) => ip)
+    .filter((ip) => carried.includes(ip));
   return {
     name,
     address,
     ssh: answer === undefined ? 'not-asked' : answer.kind === 'reached' ? 'reached' : answer.reason,
-    state: stateOf(view?.nodes.find((node) => node.name === name)),
+    state:
+      (carries.length === 0 && stateOnReturn(name, reached, view)) ||
+      stateOf(view?.nodes.find((node) => node.name === name)),
     dc: view?.dc === name ? 'yes' : 'no',
     corosync: reached?.units.corosync ?? 'unknown',
     pacemaker: reached?.units.pacemaker ?? 'unknown',
     startsAtBoot: reached?.units.startsAtBoot ?? 'unknown',
-    carries: config.services
-      .flatMap(addressesOf)
-      .map(({ ip }) => ip)
-      .filter((ip) => carried.includes(ip)),
+    carries,
     linksDown: (reached?.links ?? [])
       .filter(({ state }) => state === 'disconnected')
       .map(({ link, nodeId }) => ({ link, to: nameOf(nodeId, reached?.members ?? []) }))
@@ -178,6 +181,29 @@ const judgeNode = (
       daysLeft: daysLeft(certificate),
     })),
   };
+};
+
+/**
+ * After a power cut, a node is back in Corosync before its Pacemaker is, and the others call it unclean. Without fencing nobody waits for it, and one that
+ * runs nothing endangers nothing. A moment later its Pacemaker answers, and knows no member yet. @returns undefined at all other times
+ */
+const stateOnReturn = (
+  name: string,
+  answer: Extract<NodeAnswers, { readonly kind: 'reached' }> | undefined,
+  view: ClusterView | undefined,
+): NodeState | undefined => {
+  const state = stateOf(view?.nodes.find((node) => node.name === name));
+  const runsSomething = view?.resources.some(({ active }) => active.some(({ node }) => node === name));
+  if (view?.quorate !== 'yes' || runsSomething) return undefined;
+  // ssh may come later than Corosync.
+  if (state === 'unclean' && view.fencing !== 'on')
+    return answer === undefined || answer.isBooting || answer.units.pacemaker.startsWith('activ')
+      ? 'pending'
+      : 'offline';
+  const knowsNobody = answer?.view?.nodes.every(({ flags }) => !flags.has('online'));
+  return state === 'offline' && knowsNobody && answer?.links.every((link) => link.state === 'connected')
+    ? 'pending'
+    : undefined;
 };
 
 const stateOf = (node: NodeView | undefined): NodeState => {

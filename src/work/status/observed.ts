@@ -52,6 +52,8 @@ export type NodeAnswers =
       readonly unknown?: readonly string[];
       /** Firewall rules and units that somebody has changed; absent where nobody asked for them. */
       readonly byHand?: ByHand;
+      /** systemd has not started all its units yet. */
+      readonly isBooting?: true;
       readonly clockOffset?: ClockOffset | undefined;
     })
   | {

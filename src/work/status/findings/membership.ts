@@ -115,7 +115,7 @@ export const lacksQuorum = ({ answers }: Observed, { quorum, viewOf: from }: Jud
 
 /** Nodes that disagree about the members of the cluster. The remedy describes the way out, step by step. */
 export const splitBrain: Find = (observed, judged) =>
-  partedPairs(observed).map(({ one, other, sees, quorate }): Diagnostic => {
+  partedPairs(observed, judged).map(({ one, other, sees, quorate }): Diagnostic => {
     const stranger = notNamed(one, other, observed) ?? notNamed(other, one, observed);
     if (stranger !== undefined) return stranger;
     const both = `${one.name} and ${other.name} both run the cluster but have no contact with each other`;
@@ -186,11 +186,14 @@ interface Parted {
   readonly quorate: readonly string[];
 }
 
-const partedPairs = ({ config, answers }: Observed): readonly Parted[] => {
+const partedPairs = ({ config, answers }: Observed, { nodes }: Judged): readonly Parted[] => {
   const views = config.nodes.flatMap((node) => {
     const view = viewOf(answers.get(node.name));
     const online = (view?.nodes ?? []).filter(({ flags }) => flags.has('online')).map(({ name }) => name);
-    return view === undefined ? [] : [{ node, online, quorate: view.quorate === 'yes' ? [node.name] : [] }];
+    const isJoining = online.length === 0 && nodes.some(({ name, state }) => name === node.name && state === 'pending');
+    return view === undefined || isJoining
+      ? []
+      : [{ node, online, quorate: view.quorate === 'yes' ? [node.name] : [] }];
   });
   return views.flatMap((one, index) =>
     views.slice(index + 1).flatMap((other): readonly Parted[] => {

@@ -74,9 +74,13 @@ export const unavailableNodes: Find = ({ config, answers }, { nodes, viewOf, wor
     const pendingStandby = isPending(answer.pendingStandbys, node.name);
     const own = config.nodes.find(({ name }) => name === node.name);
     const mend = from && own && node.linksDown.length > 0 ? mendLinks(from, own, { answers }) : undefined;
+    const isBooting =
+      its?.kind === 'reached' && its.isBooting && node.state === 'offline' && node.pacemaker !== 'active';
     const explanation =
       pendingStandby === undefined
-        ? describe(node, mend, config.file)
+        ? isBooting
+          ? booting(node.name)
+          : describe(node, mend, config.file)
         : describePendingNode(node, pendingStandby.since, mend, config.file);
     if (explanation === undefined) return [];
     const remedy = waitFor(workUnderWay) ?? explanation.remedy;
@@ -94,6 +98,11 @@ const codes: Readonly<Partial<Record<NodeState, string>>> = {
   stopping: 'status/node-stopping',
   offline: 'status/node-offline',
 };
+
+const booting = (name: string) => ({
+  message: `${name} is booting, and has not joined the cluster yet.`,
+  remedy: `Check again in a minute: relais status. If this stays, see what it waits for. Type on ${name}: systemctl list-jobs`,
+});
 
 const cutOffUpgrade = ({ name, state }: NodeStatus, begun: UpgradeBegun, place: Place | undefined): Diagnostic =>
   (begun === 'closed' ? fault : warning)('status/upgrade-cut-off', {
