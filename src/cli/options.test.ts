@@ -34,3 +34,13 @@ it('render refuses what is no version of Pacemaker before it looks at the file',
   expect(await render('abc')).toMatch(/'abc' is invalid\. Use the form 3\.0\.0\.$/);
   expect(await render('2.1.5')).toContain('There is no file /nope/none.');
 });
+
+it.each([
+  [['--at', 'noon'], /Enter an age such as 10m, 2h or 3d, or a time in UTC/],
+  [['--at', '25:00'], /Enter an age/],
+  [['--at', '2999-01-01 08:50'], /That is in the future\. It is .* UTC now\. For a local time, add its offset/],
+  [['--at', '8d'], /The nodes keep one week\./],
+  [['web', '--at', '8:50'], /Leave out the service web\./],
+])('why refuses %j before it asks a node', async (words, remedy) => {
+  expect(await said('why', ...words)).toMatch(remedy);
+});

@@ -11,6 +11,10 @@ export const queueSettingsSchema = z.object({
 
 export const settingsSchema = z.object({
   logs: z.array(z.string()),
+  /** Those in which nginx notes that it had no connection left for a visitor. */
+  errorLogs: z.array(z.string()).optional(),
+  /** The first address of each service whose visitors are counted. */
+  addresses: z.array(z.string()).optional(),
   /** Apache needs a thread for each request that waits. Further ones wait at these ports. */
   frontPorts: z.array(z.int()),
   /** Networks that count as one client. */
@@ -62,6 +66,8 @@ export const stateSchema = z.object({
   recent: figuresSchema.nullable(),
   troubles: z.array(troubleSchema),
   queues: z.array(fullQueueSchema),
+  /** In the last minute, nginx has closed new connections unread. They count as refused. */
+  lacksConnections: z.boolean().optional(),
 });
 
 export type VisitorsSettings = z.output<typeof settingsSchema>;

@@ -2,6 +2,8 @@
  * A subject's part of `relais status`. It is the file status.ts in the subject's folder. A new finding needs its row in
  * `meanings`, `afterApply` if waiting does not end it, and a test next to it, such as valkey/findings.test.ts.
  */
+import type { ClusterConfig } from '../config/cluster-config.ts';
+import type { MinuteRecord } from '../contracts/look-back.ts';
 import type { Diagnostic } from '../diagnostic/diagnostic.ts';
 import type { Fact } from '../facts/fact.ts';
 import type { ClusterStatus } from '../work/status/cluster-status.ts';
@@ -32,7 +34,25 @@ export interface StatusPart {
   readonly summary?: (observed: Observed) => Partial<Shown>;
   /** Its lines in the text, as cells. Subjects may share a label. */
   readonly rows?: { readonly label: string; readonly of: (status: ClusterStatus) => readonly (readonly string[])[] };
+  /** Its lines in `relais why --at`, from the records of one node. */
+  readonly lookBack?: LookBackPart;
 }
+
+export type LookBackPart = (past: PastMinute) => readonly (readonly [topic: Topic, text: string])[];
+
+export interface PastMinute {
+  readonly config: ClusterConfig;
+  readonly host: string;
+  /** A program that was started again has two records of one minute, and one that did not run has none. */
+  readonly records: readonly MinuteRecord[];
+  /** Those of the next minute, which has the requests that ended only then. */
+  readonly next: readonly MinuteRecord[];
+}
+
+/** In the order of their lines. */
+export const topics = ['findings', 'visitors', 'slowest', 'locks', 'queries', 'load', 'memory'] as const;
+
+export type Topic = (typeof topics)[number];
 
 /** `lasts`: waiting does not change this warning. `harmless`: nor this error, which is no reason to undo. `hopeless`: an error for which it is undone at once. */
 export type AfterApply = 'lasts' | 'harmless' | 'hopeless';

@@ -6,10 +6,10 @@ import type { JournalEvent } from './journal-events.ts';
 import { readers, words } from './journal-readers.ts';
 
 /**
- * @param days how far back
+ * @param when so many days back, or a span of time
  * @param units those of the servers behind the services
  */
-export const journalQuery = (days: number, units: readonly string[]): Command => {
+export const journalQuery = (when: number | Span, units: readonly string[]): Command => {
   const cluster = ['corosync.service', 'pacemaker.service'];
   const network = ['systemd-networkd.service', 'NetworkManager.service', 'networking.service'];
   const matches = [
@@ -22,12 +22,22 @@ export const journalQuery = (days: number, units: readonly string[]): Command =>
   ].flatMap((match, index) => (index === 0 ? [match] : ['+', match]));
   return withTimeout(
     command(
-      ...['journalctl', '--quiet', '--no-pager', '--output=short-unix', `--since=-${days}days`, '--lines=5000'],
+      ...['journalctl', '--quiet', '--no-pager', '--output=short-unix', ...rangeOf(when), '--lines=5000'],
       ...[`--grep=${words}`, ...matches],
     ),
     20_000,
   );
 };
+
+/** In seconds since 1970. */
+export interface Span {
+  readonly fromS: number;
+  readonly untilS: number;
+}
+
+/** The options of journalctl. */
+export const rangeOf = (when: number | Span): readonly string[] =>
+  typeof when === 'number' ? [`--since=-${when}days`] : [`--since=@${when.fromS}`, `--until=@${when.untilS}`];
 
 /** @param text the output of the query on that node */
 export const readJournal = (by: string, text: string): readonly JournalEvent[] =>

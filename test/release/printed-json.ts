@@ -1,6 +1,7 @@
 /** The objects that `--output json` prints, by their `format`: json-keys.ts reads their keys from these types. */
 import type { FaultBudget } from '../../src/actions/check.ts';
 import type { Logs } from '../../src/actions/logs/logs.ts';
+import type { LookBack } from '../../src/actions/look-back/look-back.ts';
 import type { WorkResult } from '../../src/actions/planned-work/run-work.ts';
 import type { FencingProof } from '../../src/actions/prove-fencing.ts';
 import type { UpgradeResult } from '../../src/actions/upgrade/upgrade.ts';
@@ -42,6 +43,7 @@ export interface PrintedJson {
   readonly 'relais.history/1': { readonly cluster: string; readonly applies: readonly HistoryEntry[] };
   readonly 'relais.history-record/1': HistoryEntry & ApplyRecord;
   readonly 'relais.why/1': { readonly moves: readonly Move[]; readonly diagnostics: readonly Diagnostic[] };
+  readonly 'relais.why-at/1': LookBack;
   readonly 'relais.logs/1': Logs;
   readonly 'relais.work/1': WorkResult;
   readonly 'relais.upgrade/1': UpgradeResult;

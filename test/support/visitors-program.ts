@@ -11,7 +11,7 @@ from relais.visitors.programs import read_workers
 from relais.visitors.queues import Queue
 def nginx(status=200, method="GET", to="unix:/run/php/php-fpm.sock", took="0.020", refusal="-", path=""):
     total = "0.000" if took == "-" else took
-    return f"n\\ta.test\\t{status}\\t{method}\\t{to}\\t{'-' if status == 499 else took}\\t{total}\\t{refusal}\\t{path}".encode()
+    return f"n\\ta.test\\t{status}\\t{method}\\t{to}\\t{'-' if status == 499 else took}\\t{total}\\t{refusal}\\t{path and path + '/'}".encode()
 def apache(status=200, by="proxy:unix:/run/php/php-fpm.sock|fcgi://localhost", ms=20, sizes="2 -", refusal="-"):
     return f"a\\ta.test\\t{status}\\tGET\\t{by}\\t{ms}\\t{sizes}\\t{refusal}\\t-".encode()
 picture = nginx(to="-", took="-")

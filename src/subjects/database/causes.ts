@@ -11,22 +11,23 @@ export interface Server {
   readonly place: Place;
 }
 
+type Lock = z.output<typeof lockSchema>;
+
 /** @param end the command that ends the holder's connection */
-export const holdsLock = (
-  lock: z.output<typeof lockSchema>,
-  { engine, node, place }: Server,
-  end: string,
-): Diagnostic => {
-  const { pid, account, database, isIdle, ageS, table, waiting, waitedS, holdsUpRows } = lock;
+export const holdsLock = (lock: Lock, server: Server, end: string): Diagnostic =>
+  (lock.holdsUpRows ? fault : warning)('status/database-lock', {
+    ...{ host: server.node, place: server.place },
+    message: lockText(lock, server),
+    remedy: `To end that connection and undo its transaction, type on ${server.node}: ${end}`,
+  });
+
+export const lockText = (lock: Lock, { engine, node }: Omit<Server, 'place'>): string => {
+  const { pid, account, database, isIdle, ageS, table, waiting, waitedS } = lock;
   const who = waiting === 1 ? '1 statement has' : `${waiting} statements have`;
   const what = table === '' ? 'a lock' : `a lock on the table ${visible(table)}`;
   const whose = `account ${visible(account)}${database === '' ? '' : `, database ${visible(database)}`}`;
   const does = isIdle ? 'is idle in a transaction' : 'runs a statement in a transaction';
-  return (holdsUpRows ? fault : warning)('status/database-lock', {
-    ...{ host: node, place },
-    message: `${who} waited for up to ${duration(waitedS)} for ${what} in ${engine} on ${node}. Connection ${pid} holds it (${whose}), and ${does} that began ${duration(ageS)} ago.`,
-    remedy: `To end that connection and undo its transaction, type on ${node}: ${end}`,
-  });
+  return `${who} waited for up to ${duration(waitedS)} for ${what} in ${engine} on ${node}. Connection ${pid} holds it (${whose}), and ${does} that began ${duration(ageS)} ago.`;
 };
 
 export const duration = (seconds: number): string =>

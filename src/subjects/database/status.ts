@@ -4,6 +4,7 @@ import type { StatusPart } from '../status-part.ts';
 import { databaseState, secondDatabaseState } from './database-fact.ts';
 import { databaseRows } from './database-status.ts';
 import { databaseQuestions, databaseStatusOf } from './judge-database.ts';
+import { databasesThen } from './look-back.ts';
 import { mariadbFindings } from './mariadb/findings.ts';
 import { engineNamesOf } from './names.ts';
 import { postgresqlFindings } from './postgresql/findings.ts';
@@ -22,6 +23,7 @@ export const status: StatusPart = {
     return { database, secondDatabase };
   },
   rows: { label: 'database', of: databaseRows },
+  lookBack: databasesThen,
   preventsTakeover: [
     'status/database-disk-full',
     'status/database-silent',

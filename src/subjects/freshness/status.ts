@@ -3,6 +3,7 @@ import type { FactValues } from '../../facts/fact.ts';
 import type { StatusPart } from '../status-part.ts';
 import { lateWork } from './late-fact.ts';
 import { late } from './late-findings.ts';
+import { machineThen } from './look-back.ts';
 
 const facts = { late: lateWork };
 
@@ -13,6 +14,7 @@ declare module '../../work/status/observed.ts' {
 export const status: StatusPart = {
   facts,
   required: { late: 'whether work is late' },
+  lookBack: machineThen,
   findings: { work: [late] },
   afterApply: { lasts: ['status/late'] },
   meanings: {

@@ -73,6 +73,10 @@ it('is never GREEN next to a line with many refusals, or with mostly failures', 
   expect([after({ errors: 20, refused: 1 }), after({ late: 100 }), after({ errors: 99 }, spare)].flat()).toEqual([]);
 });
 
+it('is not GREEN while nginx has no connection for visitors, although all requests in its log were served', () => {
+  expect(found({ lacksConnections: true })).toEqual([expect.stringMatching(/^warning status\/connections-full/)]);
+});
+
 it('leaves out errors on a node that the visitors have left', () => {
   expect(found({ troubles: [orders] }, spare)).toEqual([]);
 });

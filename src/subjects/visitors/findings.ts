@@ -27,8 +27,7 @@ export const visitorsNotServed: Find = ({ config, answers }, { services }) =>
       : visited.queues.flatMap((queue) => stillHeld(host, queue));
     if (visited.lacksConnections) return [...present, withoutConnections(host)];
     if (present.length > 0) return present;
-    const { minute } = visited;
-    return areManyRefused(minute) || (hasVisitors && areMostLost(minute)) ? [lostLately(config, host, minute)] : [];
+    return hasVisitors || areManyRefused(visited.minute) ? lostIn(config, host, visited.minute) : [];
   });
 
 type Minute = Visited['minute'];
@@ -38,6 +37,9 @@ const countLost = ({ errors, refused, abandoned }: Minute): number => errors + r
 const areManyRefused = ({ refused, requests }: Minute): boolean => refused >= Math.max(5, requests / 20);
 
 const areMostLost = (minute: Minute): boolean => countLost(minute) >= Math.max(10, minute.requests / 2);
+
+export const lostIn = (config: ClusterConfig, host: string, minute: Minute): readonly Diagnostic[] =>
+  areManyRefused(minute) || areMostLost(minute) ? [lostLately(config, host, minute)] : [];
 
 /** Trouble comes in waves, and `status` may look between two of them. These are the figures of its own line. */
 const lostLately = (config: ClusterConfig, host: string, minute: Minute): Diagnostic =>
@@ -61,10 +63,10 @@ export const crowdedSites = (
     .flatMap(({ sites }) => sites.map(({ serverName }) => serverName));
 };
 
-const withoutConnections = (host: string): Diagnostic =>
+export const withoutConnections = (host: string): Diagnostic =>
   warning('status/connections-full', {
     host,
-    message: `nginx on ${host} has turned visitors away in the last minute, because all its worker_connections were in use.`,
+    message: `nginx on ${host} has turned visitors away in the last minute, because all its worker_connections or open files were in use.`,
     remedy:
       'On all nodes, write worker_rlimit_nofile 16384; at the top of /etc/nginx/nginx.conf, and raise worker_connections there to 8192. Then: systemctl reload nginx',
   });
@@ -98,7 +100,12 @@ const stillHeld = (host: string, { name, workers }: FullQueue): readonly Diagnos
         }),
       ];
 
-const fullQueue = (config: ClusterConfig, host: string, queue: FullQueue, { recent }: Visited): Diagnostic => {
+export const fullQueue = (
+  config: ClusterConfig,
+  host: string,
+  queue: FullQueue,
+  { recent }: Pick<Visited, 'recent'>,
+): Diagnostic => {
   const { name, waiting, answersPerS, workers } = queue;
   const sites = queuesOf(webServersOf(config)).find((each) => each.name === name)?.sites ?? [];
   const about = { host, place: sites[0]?.place };
@@ -139,7 +146,7 @@ const logFolder = (config: ClusterConfig): string => webServersOf(config)[0]?.lo
 
 const kinds = { files: 'requests for files', pages: 'requests for pages', forms: 'forms' } as const;
 
-const failing = (config: ClusterConfig, host: string, trouble: Trouble): Diagnostic => {
+export const failing = (config: ClusterConfig, host: string, trouble: Trouble): Diagnostic => {
   const { site, kind, what, failed, requests, seconds, status, path } = trouble;
   const server = webServersOf(config).find(({ sites }) => sites.some(({ serverName }) => serverName === site));
   const ofFile = server?.sites.find(({ serverName }) => serverName === site);

@@ -99,17 +99,17 @@ it.each([
   expect(troublesAfter(20, lines)).toEqual([]);
 });
 
-it('keeps a line for each minute with requests, a day of them, and none that a power cut has torn', () => {
+it('keeps a line for each minute with requests or the address, a week of them, and none that a power cut has torn', () => {
   const trial = `with tempfile.NamedTemporaryFile("w+") as file:
-    file.write("".join(f"{60 * n} 1 0 0 0 0 0\\n" for n in range(1440)) + "86400 1")
+    file.write("".join(f"{60 * n} 1 0 0 0 0 0\\n" for n in range(-9000, 1440)) + "86400 1")
     file.flush()
-    history = History(file.name)
-    history.add(120_001, [(read_line(nginx()), 9), (read_line(nginx(took="1.234")), 2), (read_line(nginx(502)), 1)])
-    history.add(120_061, [])
-    history.add(120_121, [])
+    history = History(file.name, lambda *_: None)
+    history.add(120_001, [(read_line(nginx()), 9), (read_line(nginx(took="1.234")), 2), (read_line(nginx(502)), 1)], 59.7)
+    history.add(120_061, [], 0)
+    history.add(120_121, [], 0)
     lines = open(file.name).read().splitlines()
     result = [len(lines), *lines[-2:]]`;
-  expect(python(trial)).toEqual([1440, '86340 1 0 0 0 0 0', '120000 12 1 0 0 0 1200']);
+  expect(python(trial)).toEqual([10_080, '86340 1 0 0 0 0 0', '120000 12 1 0 0 0 1200 60']);
 });
 
 it('keeps the seconds in which visitors got no page, in two files of a limited size', () => {

@@ -26,6 +26,18 @@ const retryAfterS = 10;
 
 const head = '# Made by relais: logs for relais-visitors.service, without addresses and queries. See docs/rush.md\n';
 
+/** Short words in small letters, such as `wp-admin`, `order.php` or `v2`. Tokens and numbers look different. */
+const plainSegment = '(?:[a-z]{1,14}(?:[._-][a-z]{1,14}){0,2}|v[0-9])';
+
+/** What follows one of these may be a secret, however it looks. */
+const afterNoSecret = '(?<!reset|token|share|invite|confirm|verify|password|key|/s)';
+
+/**
+ * Finds the beginning of a path that may be logged. The second group is a slash if more follows. The web server itself cuts the path, so that the rest
+ * reaches no file of relais. `read_path` in logs.py reads both groups, with a slash between them.
+ */
+export const loggedPath = `^(?<relais_start>(?:${afterNoSecret}/${plainSegment}(?=[/?]|$)){0,3})(?<relais_cut>/(?=[^?])|)`;
+
 // ---- nginx ----
 const nginxLog = '/var/log/nginx/relais-visitors.log';
 
@@ -33,10 +45,12 @@ const nginxLog = '/var/log/nginx/relais-visitors.log';
 export const nginxCount = `access_log ${nginxLog} relais_visitors buffer=32k flush=250ms if=$relais_counted;`;
 
 const nginxConf = String.raw`${head}map $http_user_agent $relais_counted { ${healthUserAgent} 0; default 1; }
-map $request_uri $relais_path { "~^(?<relais_start>/[^?#]{0,100})" $relais_start; }
-map $status $relais_failed { 499 $relais_path; 500 $relais_path; 502 $relais_path; 503 $relais_path; 504 $relais_path; }
+map $request_uri $relais_path { "~${loggedPath}" $relais_start/$relais_cut; }
+map $upstream_addr $relais_program_path { "" ""; default $relais_path; }
+map $status $relais_shown { 500 $relais_path; 502 $relais_path; 504 $relais_path; default $relais_program_path; }
+map $limit_req_status$limit_conn_status $relais_refusal { "~REJECTED(?!_)" full; default $sent_http_relais_queue; }
 log_format relais_visitors 'n\t$server_name\t$status\t$request_method\t$upstream_addr\t$upstream_header_time\t'
-    '$request_time\t$sent_http_relais_queue\t$relais_failed';
+    '$request_time\t$relais_refusal\t$relais_shown';
 ${nginxCount}
 
 # Health checks are never refused.
@@ -119,9 +133,10 @@ const apacheConf = (sites: readonly SiteConfig[]): string => {
         '</If>',
       ]),
   ];
-  const format = String.raw`a\t%v\t%>s\t%<m\t%R\t%{ms}T\t%B %{Content-Length}i\t%503{Relais-Queue}o\t%500,502,503,504U`;
+  const format = String.raw`a\t%v\t%>s\t%<m\t%R\t%{ms}T\t%B %{Content-Length}i\t%503{Relais-Queue}o\t%<{RELAIS_PATH}e`;
   const isOpen = sites.some(({ maintenance }) => maintenance) ? ` && -z reqenv('${maintenanceVariable}')` : '';
-  return `${head}GlobalLog \${APACHE_LOG_DIR}/relais-visitors.log "${format}" "expr=%{HTTP_USER_AGENT} != '${healthUserAgent}'${isOpen}"
+  return `${head}SetEnvIf Request_URI "${loggedPath}" RELAIS_PATH=$1/$2
+GlobalLog \${APACHE_LOG_DIR}/relais-visitors.log "${format}" "expr=%{HTTP_USER_AGENT} != '${healthUserAgent}'${isOpen}"
 
 <FilesMatch "\\.ph(?:p|tml)$">
 ${indented(limit).join('\n')}
@@ -144,6 +159,8 @@ export const apacheRefusal = (site: Limited): readonly string[] => [
 // ---- By the name of the server ----
 interface Counted {
   readonly log: string;
+  /** Has the visitors for whom the server had no connection. */
+  readonly errorLog?: string;
   readonly path: string;
   readonly conf: (sites: readonly SiteConfig[]) => string;
   /** Each waiting request has a thread, so further ones wait at the server's own ports. */
@@ -151,7 +168,13 @@ interface Counted {
 }
 
 export const countedServers: Readonly<Record<string, Counted | undefined>> = {
-  nginx: { log: nginxLog, path: '/etc/nginx/conf.d/relais-visitors.conf', conf: () => nginxConf, hasThreads: false },
+  nginx: {
+    log: nginxLog,
+    errorLog: '/var/log/nginx/error.log',
+    path: '/etc/nginx/conf.d/relais-visitors.conf',
+    conf: () => nginxConf,
+    hasThreads: false,
+  },
   apache: {
     log: '/var/log/apache2/relais-visitors.log',
     path: '/etc/apache2/conf-enabled/relais-visitors.conf',

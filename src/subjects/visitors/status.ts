@@ -2,6 +2,7 @@
 import type { FactValues } from '../../facts/fact.ts';
 import type { StatusPart } from '../status-part.ts';
 import { visitorsNotServed } from './findings.ts';
+import { visitorsThen } from './look-back.ts';
 import { visited } from './visitors-fact.ts';
 import { visitorRows } from './visitors-status.ts';
 
@@ -20,6 +21,7 @@ export const status: StatusPart = {
     return visitors.length === 0 ? {} : { visitors };
   },
   rows: { label: 'visitors', of: ({ visitors = [] }) => visitorRows(visitors) },
+  lookBack: visitorsThen,
   findings: { writes: [visitorsNotServed] },
   afterApply: { lasts: ['status/visitors-lost', 'status/connections-full'] },
   meanings: {

@@ -5,7 +5,7 @@ export interface VisitorsStatus {
   readonly requests: number;
   /** Answers with HTTP 5xx. This and the next three are parts of `requests`, and do not overlap. */
   readonly errors: number;
-  /** Answered at once with 503, because a queue was full. */
+  /** Answered at once with 503, because a queue was full; or turned away by a limit of nginx. */
   readonly refused: number;
   /** The visitor left after 3 seconds or more. Apache does not notice that. */
   readonly abandoned: number;
@@ -17,6 +17,8 @@ export interface VisitorsStatus {
 
 export const countText = (count: number): string => count.toLocaleString('en');
 
+export const timeText = (ms: number): string => (ms < 1000 ? `${ms} ms` : `${(ms / 1000).toFixed(1)} s`);
+
 /** Nodes without requests get a row only if no node had any. */
 export const visitorRows = (nodes: readonly VisitorsStatus[]): readonly (readonly string[])[] => {
   const visited = nodes.filter(({ requests }) => requests > 0);
@@ -25,11 +27,10 @@ export const visitorRows = (nodes: readonly VisitorsStatus[]): readonly (readonl
     const failed = Object.entries({ 'with an error': errors, refused, abandoned, late }).flatMap(([word, count]) =>
       count === 0 ? [] : [`${countText(count)} ${word}`],
     );
-    const time = p90Ms < 1000 ? `${p90Ms} ms` : `${(p90Ms / 1000).toFixed(1)} s`;
     const parts = [
       `${countText(requests)} ${requests === 1 ? 'request' : 'requests'} in the last minute`,
       ...(failed.length === 0 ? ['none failed'] : failed),
-      ...(p90Ms === 0 ? [] : [`9 in 10 pages within ${time}`]),
+      ...(p90Ms === 0 ? [] : [`9 in 10 pages within ${timeText(p90Ms)}`]),
     ];
     return [node, parts.join(', ')];
   });

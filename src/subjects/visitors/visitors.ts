@@ -57,6 +57,8 @@ const settingsOf = (servers: readonly WebServer[]): string => {
   const proxies = servers.flatMap((server) => server.proxies);
   const settings: VisitorsSettings = {
     logs: servers.map(({ log }) => log),
+    errorLogs: servers.flatMap(({ errorLog }) => errorLog ?? []),
+    addresses: servers.flatMap(({ addresses }) => addresses),
     frontPorts: servers.some(({ hasThreads }) => hasThreads) ? [80, 443] : [],
     proxies: proxies.length === 0 ? undefined : proxies,
     queues: queuesOf(servers).map(({ name, sites, page }) => {

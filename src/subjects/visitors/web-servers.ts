@@ -13,7 +13,8 @@ export const webServersOf = (config: ClusterConfig) =>
     const [counted, place] = [countedServers[kind.name], services[0]?.server?.place];
     const sites = services.flatMap(({ server }) => server?.sites ?? []);
     const proxies = services[0]?.server?.trustedProxies ?? [];
-    return counted === undefined || place === undefined ? [] : [{ ...counted, kind, sites, place, proxies }];
+    const addresses = services.flatMap(({ address }) => address?.ip ?? []);
+    return counted === undefined || place === undefined ? [] : [{ ...counted, kind, sites, place, proxies, addresses }];
   });
 
 export type WebServer = ReturnType<typeof webServersOf>[number];

@@ -11,6 +11,8 @@ class QueueSettings(TypedDict):
 
 class Settings(TypedDict):
     logs: list[str]
+    errorLogs: NotRequired[list[str]]
+    addresses: NotRequired[list[str]]
     frontPorts: list[int]
     proxies: NotRequired[list[str]]
     queues: list[QueueSettings]
@@ -56,3 +58,4 @@ class State(TypedDict):
     recent: Figures | None
     troubles: list[Trouble]
     queues: list[FullQueue]
+    lacksConnections: NotRequired[bool]

@@ -9,7 +9,7 @@ from contextlib import suppress
 
 from relais.freshness.notes import OF_OTHERS, OF_ROOT, read_or_nothing
 from relais.freshness.overdue import is_wanted
-from relais.freshness.troubles import TABLES_UNKNOWN, find_troubles
+from relais.freshness.troubles import TABLES_UNKNOWN, Trouble
 from relais.system.files import write_file
 from relais.system.paths import PROGRAMS
 from relais.system.process import Failed, start
@@ -20,7 +20,7 @@ RECORD = f"{OF_ROOT}-told"
 FOUND, ALERTED, OVER = "seen", "told", "over"
 
 
-def send_alerts() -> None:
+def send_alerts(troubles: list[Trouble]) -> None:
     # Each user may add notes here, and change only its own.
     with suppress(OSError):
         os.mkdir(OF_OTHERS, 0o700)
@@ -30,7 +30,7 @@ def send_alerts() -> None:
     before = read_or_nothing(RECORD)
     rows = (f"{line}\t\t".split("\t") for line in before.split("\n") if line)
     known = {key: (state, end) for key, state, end, *_ in rows}
-    found = {trouble.key: trouble for trouble in find_troubles()}
+    found = {trouble.key: trouble for trouble in troubles}
     record = {}
     for key, trouble in found.items():
         state = known[key][0] if key in known else FOUND if trouble.is_certain else ""

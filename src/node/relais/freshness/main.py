@@ -4,7 +4,8 @@
   due begin NAME SECONDS WHAT REMEDY   the same, but only if there is no note yet: type it before the work,
                                        or when it is set up. Otherwise work that never succeeds is never late
   due watch                            for the timer: sends an alert when something becomes late,
-                                       and when it works again; see troubles.py
+                                       and when it works again; see troubles.py.
+                                       It also records the last minute: load.py
 
 NAME    the systemd unit that does the work: relais-backup.timer. If it does several things, with a word for each
         behind it: relais-files@www-data.service:shop.db (letters, digits, and _ . , % + -).
@@ -29,8 +30,14 @@ def main() -> None:
         match sys.argv[1:]:
             case ["watch"]:
                 from relais.freshness.alerts import send_alerts
+                from relais.freshness.load import record_minute
+                from relais.freshness.troubles import MORE, find_troubles
 
-                send_alerts()
+                troubles = list(find_troubles())
+                # The counter of visitors has its own records, with figures.
+                others = [each for each in troubles if not each.key.startswith("visitors ")]
+                record_minute(each.alert.removesuffix(f" {MORE}") for each in others)
+                send_alerts(troubles)
             case ["begin", *words]:
                 note(words, keeps_earlier=True)
             case words:

@@ -13,7 +13,7 @@ from relais.system.process import PIPE, STDOUT, Failed, Process, start
 # SHOW is answered without a majority, too. The last line ends the answer.
 QUESTION = b"""SHOW GLOBAL STATUS WHERE Variable_name IN ('Threads_connected','wsrep_ready','wsrep_connected',\
 'wsrep_cluster_status','wsrep_cluster_size','wsrep_cluster_state_uuid','wsrep_last_committed',\
-'wsrep_local_state_comment','wsrep_local_recv_queue');
+'wsrep_local_state_comment','wsrep_local_recv_queue','Threads_running');
 SHOW GLOBAL VARIABLES WHERE Variable_name IN ('read_only','max_connections','wsrep_on','event_scheduler');
 SHOW GLOBAL STATUS LIKE 'Uptime';
 """

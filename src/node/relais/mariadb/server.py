@@ -58,9 +58,12 @@ class Server:
         self.connection = Connection()
         self.silent_since: float | None = None
         self.is_full = False
+        # The threads that were at work at the last look. None if it has not answered.
+        self.running: int | None = None
 
     def look(self) -> Status:
         variables, refusal, is_silent = self.connection.ask()
+        self.running = to_number(variables.get("Threads_running")) if variables else None
         if is_silent:
             self.silent_since = self.silent_since or now()
             # A server that starts listens before it answers. Killed for that, a slow one would never get to its end.

@@ -19,6 +19,8 @@ from relais.offsite.volumes import send_volumes
 from relais.system.patterns import escape
 
 NEVER = (f"{ETC}/password", f"{ETC}/key", f"{ETC}/s3.json", f"{ROOT}/var/lib/relais/history/*/snapshot", PROGRAMS)
+# The records of each minute are about this machine, and change all the time.
+RECORDS = (f"{ROOT}/var/lib/relais/look-back", f"{ROOT}/var/lib/relais/visitors/look-back")
 # As restic 0.18 and 0.14 report it.
 DELETED_MEANWHILE = r'no such file|"Err":2\b'
 
@@ -51,7 +53,7 @@ def send_files(era: int, files: FilesState | None = None) -> list[str]:
         # Where there is no copy, the file itself is better than nothing.
         live = [escape(path) + ending for path in copies for ending in ("", "-wal", "-shm", "-journal")]
         live += map(escape, files.live)
-        left_out = [*NEVER, *live, *(pattern for folder in folders for pattern in excepted(folder))]
+        left_out = [*NEVER, *RECORDS, *live, *(pattern for folder in folders for pattern in excepted(folder))]
         paths = [*(each["path"] for each in folders), *(ROOT + each for each in QUIET), SQLITE, os.path.dirname(ABOUT)]
         # With the numbers of inodes, a node would read every file again that another node has sent.
         words = ["--ignore-inode", *(f"--exclude={each}" for each in left_out), "--", *filter(os.path.exists, paths)]

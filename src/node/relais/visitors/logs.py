@@ -1,6 +1,7 @@
 """Reads the log that nginx or Apache writes for this program. Its formats are in src/subjects/visitors/servers.ts."""
 
 import os
+import re
 from collections import Counter
 from functools import lru_cache
 from typing import Literal, NamedTuple
@@ -16,6 +17,10 @@ LARGE_BYTES = 300_000
 # Older lines are skipped: some 200,000 requests.
 MOST_BYTES = 8 << 20
 READING_METHODS = (b"GET", b"HEAD", b"OPTIONS", b"PROPFIND", b"REPORT")
+# nginx has closed a new connection unread, or could not accept it. Only its error log has these visitors.
+TURNED_AWAY = re.compile(
+    rb"\S+ \S+ \[\w+\] \d+#\d+: (\d+ worker_connections are not enough$|accept4?\(\) failed \(2[34]: )"
+)
 
 
 class Request(NamedTuple):
@@ -26,7 +31,7 @@ class Request(NamedTuple):
     outcome: Outcome
     status: int
     ms: int
-    # Only of a request that failed, and without its query.
+    # Only its beginning, and only of a request that failed or went to a program.
     path: str
     has_own_pool: bool = False
 
@@ -57,9 +62,21 @@ def read_line(line: bytes) -> Request | None:
         outcome=outcome,
         status=status,
         ms=ms,
-        path=path[:100].decode("ascii", "replace") if outcome != "served" and path.startswith(b"/") else "",
+        path=read_path(path) if is_program or outcome != "served" else "",
         has_own_pool=b"/site-php/" in program,
     )
+
+
+def read_path(logged: bytes) -> str:
+    """The web server has cut it, and added one slash, or two if it has left something out. Other text is not kept."""
+    if not logged.startswith(b"/") or not logged.endswith(b"/"):
+        return ""
+    path = logged[:-1][:100].decode("ascii", "replace")
+    return f"{path}*" if path.endswith("/") else path or "/"
+
+
+def count_turned_away(lines: list[bytes]) -> int:
+    return sum(TURNED_AWAY.match(line) is not None for line in lines)
 
 
 def outcome_of(status: int, program_ms: int | None, refusal: bytes) -> Outcome:
@@ -68,7 +85,7 @@ def outcome_of(status: int, program_ms: int | None, refusal: bytes) -> Outcome:
     if refusal == b"behind":
         return "errors"
     if program_ms is None:
-        # The web server's own 503 comes from a rule of the admin, such as limit_req. 501 and 505 are for scanners.
+        # The web server's own 503 is a page for maintenance. 501 and 505 are for scanners.
         return "errors" if status in (500, 502, 504, 507) else "served"
     if status == 499:
         return "abandoned" if program_ms >= ABANDONED_MS else "served"
@@ -96,6 +113,9 @@ class Log:
 
     def take(self) -> list[tuple[Request, int]]:
         """Returns the requests since the last call, each with how often it came. Equal lines are read only once."""
+        return [(request, count) for line, count in Counter(self.take_lines()).items() if (request := read_line(line))]
+
+    def take_lines(self) -> list[bytes]:
         text = self.read()
         if not text:
             text = self.read() if self.follow() else b""
@@ -103,7 +123,7 @@ class Log:
             return []
         *lines, rest = (self.rest + text).split(b"\n")
         self.rest = rest[-10_000:]
-        return [(request, count) for line, count in Counter(lines).items() if (request := read_line(line))]
+        return lines
 
     def read(self) -> bytes:
         if self.file is None:

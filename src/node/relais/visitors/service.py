@@ -19,11 +19,13 @@ import time
 from ipaddress import ip_network
 
 from relais.contracts.visitors import FullQueue, Settings, State
+from relais.system.addresses import find_held
 from relais.system.files import remove, write_file
 from relais.system.package import Inputs
 from relais.visitors.counts import Counts
 from relais.visitors.history import History
-from relais.visitors.logs import Log
+from relais.visitors.logs import Log, Request, count_turned_away
+from relais.visitors.look_back import LookBack
 from relais.visitors.unserved import Unserved
 from relais.visitors.watches import PhpWatch, ProgramWatch, Watch
 
@@ -33,14 +35,23 @@ CALM_S, BUSY_S = 0.25, 0.05
 REPORTED_S = 3
 # An alert lasts longer: workers that a slow script holds become free together, and are all held again soon after.
 ALERTED_S = 30
+# A longer pause between two turns was one of the whole machine.
+LONGEST_TURN_S = 5
+WITHOUT_CONNECTION = Request(site="", kind="files", is_php=False, outcome="refused", status=0, ms=0, path="")
 
 
 class Service:
     def __init__(self, settings: Settings, run: str, state: str) -> None:
         self.run = run
         self.logs = [Log(path) for path in settings["logs"]]
+        self.error_logs = [Log(path) for path in settings.get("errorLogs", [])]
+        self.turned_away_at = float("-inf")
+        self.addresses = settings.get("addresses", [])
+        # The share of the addresses that this node has, and the time of the last turn.
+        self.share, self.turned_at = 0.0, 0.0
         self.counts = Counts()
-        self.history = History(f"{state}/minutes")
+        self.look_back = LookBack(f"{state}/look-back")
+        self.history = History(f"{state}/minutes", self.look_back.save)
         self.unserved = Unserved(f"{state}/unserved")
         front = tuple(settings["frontPorts"])
         proxies = [ip_network(each) for each in settings.get("proxies", [])]
@@ -53,8 +64,14 @@ class Service:
     def turn(self, now: float) -> float:
         """Returns the seconds until the next one."""
         requests = [each for log in self.logs for each in log.take()]
+        if turned_away := sum(count_turned_away(log.take_lines()) for log in self.error_logs):
+            requests.append((WITHOUT_CONNECTION, turned_away))
+            self.turned_away_at = now
         self.counts.add(int(now), requests)
-        self.history.add(time.time(), requests)
+        self.history.add(time.time(), requests, self.share * min(now - self.turned_at, LONGEST_TURN_S))
+        self.turned_at = now
+        self.look_back.add(time.time(), requests)
+        self.look_back.lacks_connections |= turned_away > 0
         self.unserved.add(time.time(), requests)
         answered = [(request, count) for request, count in requests if request.outcome in ("served", "late", "errors")]
         held = sum(watch.held for watch in self.watches)
@@ -90,6 +107,11 @@ class Service:
         ]
         recent = self.counts.figures(int(now) - 5) if full else None
         state: State = {"minute": minute, "recent": recent, "troubles": troubles, "queues": queues}
+        if now - self.turned_away_at < 60:
+            state["lacksConnections"] = True
+        self.look_back.note(state)
+        with contextlib.suppress(OSError):
+            self.share = len(find_held(self.addresses)) / len(self.addresses) if self.addresses else 1
         self.write("state", json.dumps(state))
         self.write("figures", " ".join(str(figure) for figure in minute.values()) + "\n")
         sites = {trouble["site"] for trouble in troubles}

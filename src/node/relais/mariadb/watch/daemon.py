@@ -4,6 +4,7 @@ It ends when an apply has changed its code, and systemd starts it again.
 """
 
 import os
+import threading
 import time
 
 from relais.mariadb.cluster import ready_elsewhere
@@ -20,6 +21,7 @@ from relais.mariadb.watch.entries import Entries
 from relais.mariadb.watch.events import Events
 from relais.mariadb.watch.flow_control import Donor, FlowControl
 from relais.mariadb.watch.journal import find_damage, has_found_group
+from relais.mariadb.watch.look_back import keep_recording
 from relais.mariadb.watch.readiness import Readiness
 from relais.mariadb.watch.repair import Repair
 from relais.mariadb.watch.resume import Resume
@@ -35,6 +37,7 @@ def watch() -> None:
     # This program was started again while MariaDB held still for another node.
     if os.path.exists(HELD):
         watcher.resume.release_hold()
+    threading.Thread(target=keep_recording, args=(watcher.server,), daemon=True).start()
     while not inputs.has_changed() or watcher.conversion.job.is_started:
         began = now()
         watcher.turn()

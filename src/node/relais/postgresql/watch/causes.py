@@ -5,16 +5,18 @@ import time
 from collections import deque
 from collections.abc import Callable
 from contextlib import suppress
-from typing import Any, NoReturn
+from typing import Any, NoReturn, cast
 
 from relais.clients.postgresql import Refused, Session
+from relais.clients.slow_statements import SLOW_S, SlowStatements
+from relais.contracts.look_back import Statement
 from relais.postgresql.watch.locks import PATIENCE_S, find_locks
 from relais.system.process import succeeds
 
 EVERY_S = 2
 # A kill is over at once. The admin should still find it.
 SHOW_KILL_S = 600
-TOO_MANY_CONNECTIONS = "53300"
+TOO_MANY_CONNECTIONS, INVALID_BYTES = "53300", "22021"
 # `relais why` reads these: see src/work/journal-readers.ts.
 NOTES = {
     "connections": "PostgreSQL has no free connection",
@@ -22,13 +24,22 @@ NOTES = {
     "locks": "PostgreSQL has statements that wait for a lock",
 }
 
+IS_SLOW = f"backend_type = 'client backend' AND state = 'active' AND query_start < now() - interval '{SLOW_S} s'"
+
 OVERVIEW = f"""
 SELECT count(*) FILTER (WHERE backend_type = 'client backend') AS used,
   current_setting('max_connections')::int AS allowed,
   current_setting('superuser_reserved_connections')::int
     + coalesce(current_setting('reserved_connections', true), '0')::int AS reserved,
-  bool_or(wait_event_type = 'Lock' AND state_change < now() - interval '{PATIENCE_S} s') AS has_queue
+  bool_or(wait_event_type = 'Lock' AND state_change < now() - interval '{PATIENCE_S} s') AS has_queue,
+  bool_or({IS_SLOW}) AS has_slow
 FROM pg_stat_activity
+"""
+
+STATEMENTS = f"""
+SELECT coalesce(datname, '') AS database, query AS text, extract(epoch FROM now() - query_start)::int AS seconds,
+  wait_event_type IS NOT DISTINCT FROM 'Lock' AS "waitsForLock"
+FROM pg_stat_activity WHERE {IS_SLOW} ORDER BY query_start LIMIT 100
 """
 
 USERS = """
@@ -65,6 +76,7 @@ class Causes:
         # The kernel counts a moment before the server notices, so the look before the last one counts, too.
         self.kills = deque([count_memory_kills()], maxlen=3)
         self.killed: tuple[float, int] | None = None
+        self.slow = SlowStatements("postgresql")
 
     def keep_looking(self, on_change: Callable[[], None]) -> NoReturn:
         while True:
@@ -77,6 +89,7 @@ class Causes:
             time.sleep(EVERY_S / 2 if "locks" in self.found or "connections" in self.found else EVERY_S)
 
     def look(self) -> None:
+        self.slow.end_minute()
         try:
             found = self.ask_server()
         except OSError as error:
@@ -103,7 +116,17 @@ class Causes:
             found["connections"] = {"allowed": now["allowed"], "refusesAdmin": is_closed, "users": session.ask(USERS)}
         if now["has_queue"] and (locks := find_locks(session)):
             found["locks"] = locks
+        self.slow.note(found.get("locks", []), self.ask_slow(session) if now["has_slow"] else [])
         return found
+
+    def ask_slow(self, session: Session) -> list[Statement]:
+        """A statement of a database with another encoding may be no UTF-8. That must not cost the other findings."""
+        try:
+            return cast(list[Statement], session.ask(STATEMENTS))
+        except Refused as error:
+            if error.code != INVALID_BYTES:
+                raise
+            return []
 
     def lose_session(self) -> None:
         """PostgreSQL ends all connections when one of its processes is killed."""

@@ -1,4 +1,4 @@
-"""Finds the connections for whose locks others wait. It never reads a statement's text, which has visitors' data."""
+"""Finds the connections for whose locks others wait."""
 
 from collections.abc import Iterable
 from contextlib import closing, suppress
