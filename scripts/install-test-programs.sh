@@ -6,7 +6,7 @@ export DEBIAN_FRONTEND=noninteractive
 apt_get() { apt-get -qq "$@" || { apt-get -qq update && apt-get -qq "$@"; }; } >/dev/null
 
 set --
-for pair in python3:python3 sqlite3:sqlite3 zstd:zstd rsync:rsync ip:iproute2 nft:nftables; do
+for pair in python3:python3 sqlite3:sqlite3 zstd:zstd rsync:rsync ip:iproute2 nft:nftables chromium:chromium; do
   command -v "${pair%:*}" >/dev/null || set -- "$@" "${pair#*:}"
 done
 for module in psycopg2 hiredis redis; do

@@ -1,15 +1,12 @@
 import crypto from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
 import { beforeEach, expect, it, vi } from 'vitest';
-import type { ClusterStatus } from '../../work/status/cluster-status.ts';
 import { makeWebApp, type WebWork } from './app.ts';
-import { Feed } from './feed.ts';
 import { Sessions } from './sessions.ts';
 
 const host = '127.0.0.1:8631';
 let now = 0;
 let sessions: Sessions;
-let statuses: Feed<ClusterStatus>;
 let app: ReturnType<typeof makeWebApp>;
 let done: unknown[];
 
@@ -24,22 +21,17 @@ beforeEach(() => {
       return { kind: 'done', says: [] };
     },
   };
-  statuses = new Feed<ClusterStatus>();
   app = appWith(work);
 });
 
 const appWith = (work: WebWork | undefined): ReturnType<typeof makeWebApp> => {
   const files = new Map([['page.js', { type: 'text/javascript', text: '//' }]]);
-  const nothing = async (): Promise<readonly unknown[]> => [];
   return makeWebApp({
     hosts: [host],
     sessions,
-    statuses,
-    drills: nothing,
-    moves: nothing,
-    machines: nothing,
-    visitors: nothing,
-    marks: nothing,
+    feed: { read: async () => ({ version: 0, agesMs: {} }) },
+    lookBack: async (atMs) => `${atMs}`,
+    offerAddress: () => {},
     work,
     files,
   });
@@ -108,36 +100,22 @@ it('looks at five wrong addresses a minute', async () => {
 it('ends a session after 8 hours, however busy it is', async () => {
   const headers = await good();
   for (now = 0; now < 8 * 3_600_000; now += 10 * 60_000)
-    expect((await app.request('/drills', { headers })).status).toBe(200);
+    expect((await app.request('/status', { headers })).status).toBe(200);
   now += 1;
-  expect((await app.request('/drills', { headers })).status).toBe(401);
+  expect((await app.request('/status', { headers })).status).toBe(401);
 });
 
-it('ends a session when it is told to, and what that was still being told', async () => {
+it('ends a session when it is told to', async () => {
   const headers = await good();
-  statuses.publish(aStatus('first'));
-  const stream = await app.request('/status', { headers });
   expect((await post('/end', headers, {})).status).toBe(204);
-  // It ends at once, not with the next news.
-  expect(await stream.text()).toContain('first');
-  expect((await app.request('/drills', { headers })).status).toBe(401);
+  expect((await app.request('/status', { headers })).status).toBe(401);
 });
 
-const aStatus = (cluster: string): ClusterStatus => ({ cluster }) as ClusterStatus;
-
-it('tells four pages at once, and has room again when one is closed', async () => {
+it('looks back at a time, and at nothing else', async () => {
   const headers = await good();
-  const open = (): Promise<Response> => Promise.resolve(app.request('/status', { headers }));
-  const streams = [await open(), await open(), await open(), await open()];
-  expect((await open()).status).toBe(429);
-  await streams[0]?.body?.cancel();
-  await expect.poll(async () => (await open()).status).toBe(200);
-});
-
-it('keeps the newest status for a slow page, and no queue', async () => {
-  const slow = statuses.follow(new AbortController().signal);
-  for (const name of ['a', 'b', 'c']) statuses.publish(aStatus(name));
-  expect((await slow.next()).value).toEqual(aStatus('c'));
+  expect(await (await app.request('/why?at=60', { headers })).text()).toBe('60000');
+  for (const at of ['', '-1', '1e99', '1;id'])
+    expect((await app.request(`/why?at=${at}`, { headers })).status).toBe(400);
 });
 
 it('has nothing that changes anything where it is to be looked at alone', async () => {
@@ -196,11 +174,7 @@ it('compares secrets in constant time', async () => {
 const paths = [
   ['GET', '/page/page.js'],
   ['GET', '/status'],
-  ['GET', '/drills'],
-  ['GET', '/moves'],
-  ['GET', '/machines'],
-  ['GET', '/visitors'],
-  ['GET', '/marks'],
+  ['GET', '/why'],
   ['POST', '/predict'],
   ['POST', '/work'],
   ['POST', '/end'],
@@ -252,10 +226,10 @@ it('changes nothing by a GET', async () => {
   for (const path of ['/work', '/predict', '/end']) expect((await app.request(path, { headers })).status).toBe(404);
 });
 
-it.each(['/', '/none', '/drills'])('allows no script, frame or form of others on %s, refused or not', async (path) => {
+it.each(['/', '/none', '/status'])('allows no script, frame or form of others on %s, refused or not', async (path) => {
   const { headers } = await app.request(path, { headers: path === '/' ? await good() : { host: 'evil.example' } });
   expect(headers.get('content-security-policy')).toBe(
-    "default-src 'self'; frame-ancestors 'none'; base-uri 'none'; form-action 'self'",
+    "default-src 'self'; img-src data:; frame-ancestors 'none'; base-uri 'none'; form-action 'self'",
   );
   expect([headers.get('x-content-type-options'), headers.get('referrer-policy'), headers.get('cache-control')]).toEqual(
     ['nosniff', 'no-referrer', 'no-store'],

@@ -4,11 +4,9 @@
  */
 import { type Context, Hono, type MiddlewareHandler } from 'hono';
 import { getCookie, setCookie } from 'hono/cookie';
-import { streamSSE } from 'hono/streaming';
 import * as z from 'zod';
 import type { WorkWish } from '../../actions/planned-work/check-work.ts';
-import type { ClusterStatus } from '../../work/status/cluster-status.ts';
-import type { Feed } from './feed.ts';
+import type { DashboardFeed } from './dashboard.ts';
 import { isSame, type Session, type Sessions } from './sessions.ts';
 
 /** The answer to a request for planned work: its prediction or its result. */
@@ -28,12 +26,11 @@ export interface WebAppParts {
   /** Allowed values of the Host header, for example `127.0.0.1:8631`. */
   readonly hosts: readonly string[];
   readonly sessions: Sessions;
-  readonly statuses: Feed<ClusterStatus>;
-  readonly drills: () => Promise<readonly unknown[]>;
-  readonly moves: () => Promise<readonly unknown[]>;
-  readonly machines: () => Promise<unknown>;
-  readonly visitors: () => Promise<unknown>;
-  readonly marks: () => Promise<readonly unknown[]>;
+  readonly feed: Pick<DashboardFeed, 'read'>;
+  /** Returns the text of `relais why --at`. */
+  readonly lookBack: (atMs: number) => Promise<string>;
+  /** Makes sure that the terminal shows an address that works. */
+  readonly offerAddress: () => void;
   /** Missing if the page is read-only. */
   readonly work?: WebWork | undefined;
   /** The files of the page, by name. */
@@ -54,10 +51,7 @@ const cookieOf = (context: Context): { readonly name: string; readonly secure: b
   return { name: `${secure ? '__Host-' : ''}relais-${port}`, secure };
 };
 
-/** The highest number of open pages. Each keeps a connection open. */
-const mostStreams = 4;
-
-const policy = "default-src 'self'; frame-ancestors 'none'; base-uri 'none'; form-action 'self'";
+const policy = "default-src 'self'; img-src data:; frame-ancestors 'none'; base-uri 'none'; form-action 'self'";
 
 const name = z.string().regex(/^[\w.-]{1,253}$/);
 
@@ -76,13 +70,24 @@ const doneSchema = z
   .refine(({ wish, typed }) => wish.kind !== 'reboot' || typed === wish.node);
 
 export const makeWebApp = (parts: WebAppParts): Hono<Variables> => {
-  const { hosts, sessions, statuses, drills, moves, machines, visitors, marks, work, files } = parts;
+  const { hosts, sessions, feed, lookBack, offerAddress, work, files } = parts;
   const app = new Hono<Variables>();
-  let streams = 0;
+
+  /** An address works once, so each way out of the page needs a new one. Only the terminal of relais web gets it. */
+  const refuse = (context: Context): Response => {
+    offerAddress();
+    return context.text(
+      'This page is logged out. To log in, open the last address in the terminal of relais web.',
+      401,
+    );
+  };
+
+  const sessionOf = (context: Context): Session | undefined =>
+    sessions.find(getCookie(context, cookieOf(context).name));
 
   const known: MiddlewareHandler<Variables> = async (context, next) => {
-    const session = sessions.find(getCookie(context, cookieOf(context).name));
-    if (session === undefined) return context.text('Open the address that relais web has printed.', 401);
+    const session = sessionOf(context);
+    if (session === undefined) return refuse(context);
     context.set('session', session);
     return await next();
   };
@@ -115,14 +120,13 @@ export const makeWebApp = (parts: WebAppParts): Hono<Variables> => {
     if (token !== undefined) {
       // After a link from another site, the browser would not send the cookie either.
       const session = context.req.header('sec-fetch-site') === 'cross-site' ? undefined : sessions.open(token);
-      if (session === undefined)
-        return context.text('This address has expired. Open the last address that relais web has printed.', 401);
+      if (session === undefined) return sessionOf(context) === undefined ? refuse(context) : context.redirect('/');
       const { name, secure } = cookieOf(context);
       setCookie(context, name, session.id, { httpOnly: true, sameSite: 'Strict', path: '/', secure });
       return context.redirect('/');
     }
-    const session = sessions.find(getCookie(context, cookieOf(context).name));
-    if (session === undefined) return context.text('Open the address that relais web has printed.', 401);
+    const session = sessionOf(context);
+    if (session === undefined) return refuse(context);
     return context.html(pageHtml(session.csrf, work === undefined ? 'no' : 'yes'));
   });
 
@@ -131,33 +135,12 @@ export const makeWebApp = (parts: WebAppParts): Hono<Variables> => {
     return file === undefined ? context.notFound() : context.body(file.text, 200, { 'content-type': file.type });
   });
 
-  app.get('/status', known, (context) => {
-    if (streams >= mostStreams) return context.text('Too many pages are open. Close one of them.', 429);
-    const { id, ended } = context.get('session');
-    return streamSSE(context, async (stream) => {
-      streams += 1;
-      const gone = new AbortController();
-      stream.onAbort(() => gone.abort());
-      try {
-        for await (const status of statuses.follow(AbortSignal.any([gone.signal, ended.signal]))) {
-          if (sessions.find(id) === undefined) break;
-          await stream.writeSSE({ data: JSON.stringify(status) });
-        }
-      } finally {
-        streams -= 1;
-      }
-    });
+  app.get('/status', known, async (context) => context.json(await feed.read(numberIn(context.req.query('known')))));
+
+  app.get('/why', known, async (context) => {
+    const atS = numberIn(context.req.query('at'));
+    return atS === undefined ? context.text('Unknown request.', 400) : context.text(await lookBack(1000 * atS));
   });
-
-  app.get('/drills', known, async (context) => context.json(await drills()));
-
-  app.get('/moves', known, async (context) => context.json(await moves()));
-
-  app.get('/machines', known, async (context) => context.json(await machines()));
-
-  app.get('/visitors', known, async (context) => context.json(await visitors()));
-
-  app.get('/marks', known, async (context) => context.json(await marks()));
 
   app.post('/end', known, sameOrigin, (context) => {
     sessions.close(context.get('session').id);
@@ -180,6 +163,8 @@ export const makeWebApp = (parts: WebAppParts): Hono<Variables> => {
   return app;
 };
 
+const numberIn = (text = ''): number | undefined => (/^\d{1,10}$/.test(text) ? Number(text) : undefined);
+
 const bodyOf = async (context: Context): Promise<unknown> => {
   const text = await context.req.text();
   if (text.length > 10_000) return undefined;
@@ -199,7 +184,7 @@ const pageHtml = (csrf: string, work: 'yes' | 'no'): string => `<!doctype html>
 <meta name="csrf" content="${csrf}">
 <meta name="work" content="${work}">
 <title>relais</title>
-<link rel="icon" href="/page/green.svg">
+<link rel="icon" href="data:,">
 <link rel="stylesheet" href="/page/page.css">
 <script type="module" src="/page/page.js"></script>
 </head>

@@ -7,7 +7,7 @@ export interface Counts {
   readonly requests: number;
   /** Answers 5xx, except the refused ones. */
   readonly errors: number;
-  /** Quick answers 503 in a rush. */
+  /** Quick answers 503 in a traffic spike, and those whom a limit of nginx turned away. */
   readonly refused: number;
   /** The visitor left after waiting 3 s or more. */
   readonly abandoned: number;
@@ -15,6 +15,8 @@ export interface Counts {
   readonly late: number;
   /** Nine in ten answers of programs came within this time; 0 if there were none. Sums have the highest value of their minutes. */
   readonly p90Ms: number;
+  /** For so long, no node that answers had the address and counted. Visitors who got no connection are in no log. */
+  readonly uncountedS: number;
 }
 
 export const addUp = (atS: number, parts: readonly Counts[]): Counts => {
@@ -22,13 +24,21 @@ export const addUp = (atS: number, parts: readonly Counts[]): Counts => {
   return {
     ...{ atS, requests: sumOf('requests'), errors: sumOf('errors'), refused: sumOf('refused') },
     ...{ abandoned: sumOf('abandoned'), late: sumOf('late'), p90Ms: Math.max(0, ...parts.map(({ p90Ms }) => p90Ms)) },
+    uncountedS: sumOf('uncountedS'),
   };
 };
 
 export const failedOf = ({ errors, refused, abandoned, late }: Counts): number => errors + refused + abandoned + late;
 
-/** For example `1,200 requests, 12 failed (1 %): 10 with an error, 2 refused in a rush.` */
+/** For example `1,200 requests, 12 failed (1 %): 10 with an error, 2 refused.` */
 export const countsText = (counts: Counts): string => {
+  const { uncountedS } = counts;
+  if (uncountedS === 0) return requestsText(counts);
+  const span = uncountedS < 120 ? `${uncountedS} s` : `${numberText(Math.round(uncountedS / 60))} min`;
+  return `${span} not counted: the site may have been down. In the other time: ${requestsText(counts)}`;
+};
+
+const requestsText = (counts: Counts): string => {
   const { requests } = counts;
   if (requests === 0) return 'no requests.';
   const all = `${numberText(requests)} ${requests === 1 ? 'request' : 'requests'}`;
@@ -40,7 +50,7 @@ export const countsText = (counts: Counts): string => {
 
 const failures = [
   ['errors', 'with an error'],
-  ['refused', 'refused in a traffic spike'],
+  ['refused', 'refused'],
   ['abandoned', 'abandoned'],
   ['late', 'answered after 10 s or more'],
 ] as const;

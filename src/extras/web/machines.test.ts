@@ -15,25 +15,22 @@ Conf libc6 (2.41-12 Debian:13.1/stable [amd64])
   expect(waitingUpdates.read(answer(''))).toEqual({ count: 0, security: 0 });
 });
 
-test('does not take a missing answer about updates or copies for none', () => {
+test('does not take a missing answer about updates for none', () => {
   expect(waitingUpdates.read(answer('', 1))).toBeUndefined();
   expect(machineOf('web1', [])).not.toHaveProperty('updates');
-  expect(machineOf('web1', [])).not.toHaveProperty('uncopied');
 });
 
-test('names the versions of installed programs, each disk once, and the folders that are not copied', () => {
+test('names the versions of installed programs, and each disk once', () => {
   const machine = machineOf('web1', [
     answer('PRETTY_NAME="Debian GNU/Linux 13 (trixie)"\n'),
     answer('corosync\t3.1.9-2\tinstalled\nnginx\t1.26.3-3\tconfig-files\npatroni\t\tnot-installed\n'),
     answer(''),
     answer('/var/lib/pacemaker 1048576 524288 - - /\n/var 1048576 524288 - - /\n/srv 2097152 1048576 - - /srv\n'),
-    answer('{"troubles": [{"kind": "late", "folders": ["/var/www/uploads"]}]}'),
   ]);
   expect(machine).toMatchObject({
     system: 'Debian GNU/Linux 13 (trixie)',
     versions: { corosync: '3.1.9-2' },
     disks: [{ mount: '/', sizeMb: 1024, freeMb: 512 }, { mount: '/srv' }],
-    uncopied: ['/var/www/uploads'],
   });
   expect(Object.keys(machine.versions)).toEqual(['corosync']);
 });

@@ -1,4 +1,4 @@
-/** Asks the nodes what changes rarely, and `relais status` shows only when something is wrong: disks, versions, waiting updates, copied folders. */
+/** Asks the nodes what changes rarely, and `relais status` shows only when something is wrong: disks, versions, waiting updates. */
 import type { ActionContext } from '../../actions/action-context.ts';
 import { hostsOnDemand } from '../../actions/open-hosts.ts';
 import { type CommandResult, script, withTimeout } from '../../command/command.ts';
@@ -7,7 +7,6 @@ import { defineFact, queriesOf, valuesOf } from '../../facts/fact.ts';
 import { osRelease } from '../../facts/machine.ts';
 import { packageStates } from '../../facts/packages.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
-import { type Copies, copies } from '../../subjects/uploads/copies-fact.ts';
 import { type DiskRoom, diskRooms } from '../../work/status/queries/disk.ts';
 
 export interface Machine {
@@ -20,8 +19,6 @@ export interface Machine {
   readonly updates?: Updates;
   /** One for each file system. */
   readonly disks: readonly DiskRoom[];
-  /** Folders of `sync:` and `writable:` whose copy has a problem. Absent without an answer about them. */
-  readonly uncopied?: readonly string[];
 }
 
 export interface Updates {
@@ -56,28 +53,13 @@ exec apt-get --quiet=2 --simulate --with-new-pkgs upgrade`),
   },
 });
 
-/** A missing answer is not a copy without problems. */
-const knownCopies = defineFact<Copies | undefined>({
-  ...copies,
-  read: (answer) => (answer.exitCode === 0 && answer.stdout.includes('"troubles"') ? copies.read(answer) : undefined),
-});
+const facts = { osRelease, packages: packageStates(programs), waitingUpdates, diskRooms };
 
-const facts = { osRelease, packages: packageStates(programs), waitingUpdates, diskRooms, copies: knownCopies };
-
-export interface Machines {
-  /** Those that answered: the page reports the others anyway. */
-  readonly machines: readonly Machine[];
-  /** Folders that relais copies between the nodes. */
-  readonly folders: readonly string[];
-}
-
-export const readMachines = async (config: ClusterConfig, context: ActionContext): Promise<Machines> => {
+/** @returns those that answered */
+export const readMachines = async (config: ClusterConfig, context: ActionContext): Promise<readonly Machine[]> => {
   await using open = hostsOnDemand(config, context);
   const machines = await Promise.all([...open.hosts.values()].map((host) => askMachine(host, context.signal)));
-  return {
-    machines: machines.filter((machine) => machine !== undefined),
-    folders: [...new Set(config.services.flatMap(({ sync = [] }) => sync))],
-  };
+  return machines.filter((machine) => machine !== undefined);
 };
 
 const askMachine = async (host: Host, signal: AbortSignal): Promise<Machine | undefined> => {
@@ -101,6 +83,5 @@ export const machineOf = (node: string, answers: readonly CommandResult[]): Mach
     disks: [
       ...new Map(seen.diskRooms.toReversed().map((room) => [`${room.sizeMb} ${room.freeMb}`, room])).values(),
     ].reverse(),
-    ...(seen.copies && { uncopied: [...new Set(seen.copies.troubles.flatMap(({ folders }) => folders))] }),
   };
 };

@@ -46,9 +46,8 @@ const openPage = async () => {
 it('tells how the cluster is, to this machine alone', async () => {
   const { url, cookie, end } = await openPage();
   expect(url.hostname).toBe('127.0.0.1');
-  const status = await fetch(new URL('/status', url), { headers: { cookie } });
-  const first = await status.body?.getReader().read();
-  expect(new TextDecoder().decode(first?.value)).toContain('"cluster":"hand"');
+  const read = async (): Promise<string> => (await fetch(new URL('/status', url), { headers: { cookie } })).text();
+  await expect.poll(read, { timeout: 20_000 }).toContain('"cluster":"hand"');
   // Another address of this machine: nobody listens there.
   await expect(fetch(`http://127.0.0.2:${url.port}/`)).rejects.toThrow('fetch failed');
   await end();

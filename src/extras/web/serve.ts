@@ -3,28 +3,24 @@
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
+import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { serve } from '@hono/node-server';
 import type { ActionContext } from '../../actions/action-context.ts';
-import { drillsOf } from '../../actions/drill-records.ts';
+import { lookBack } from '../../actions/look-back/look-back.ts';
+import { lookBackText } from '../../actions/look-back/look-back-text.ts';
 import type { WorkWish } from '../../actions/planned-work/check-work.ts';
 import { carryOutWork, predictWork, type WorkPrediction } from '../../actions/planned-work/planned-work.ts';
 import type { WorkResult } from '../../actions/planned-work/run-work.ts';
 import { workLines, workQuestion, workResultText } from '../../actions/planned-work/work-text.ts';
-import { tellWhy } from '../../actions/why.ts';
 import { nameFile } from '../../command/name-file.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { missingConsent } from '../../plan/impact/impact.ts';
-import type { ClusterStatus } from '../../work/status/cluster-status.ts';
 import { makeWebApp, type WebWork, type WorkAnswer } from './app.ts';
-import { Feed } from './feed.ts';
-import { followStatus } from './follow-status.ts';
-import { readMachines } from './machines.ts';
-import { readMarks } from './marks.ts';
+import { followLive, makeFeed } from './dashboard.ts';
 import { Sessions } from './sessions.ts';
-import { readVisitors } from './visitors.ts';
 
 interface WebOptions {
   /** The default is any free port. */
@@ -33,15 +29,9 @@ interface WebOptions {
   readonly work: 'offered' | 'none';
   /** Folder of the built page. */
   readonly pageFolder: string;
-  /** Receives the address to open. */
+  /** Receives the address to open, and a new one when a browser has lost its session. */
   readonly onAddress: (url: string) => void;
 }
-
-/** Icons for the browser's tab. Their colour shows the state of the cluster. */
-const icons = Object.entries({ green: '#1b7a3d', yellow: '#c98a00', red: '#c62828' }).map(([verdict, colour]) => {
-  const text = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 16 16"><rect width="7" height="16" rx="2" fill="${colour}"/><rect x="9" width="7" height="16" rx="2" fill="#9aa0ac"/></svg>`;
-  return [`${verdict}.svg`, { type: 'image/svg+xml', text }] as const;
-});
 
 /** Runs until the context's signal is aborted. @returns an error if the page could not be served */
 export const serveWeb = async (
@@ -49,21 +39,22 @@ export const serveWeb = async (
   { port = 0, work, pageFolder, onAddress }: WebOptions,
   context: ActionContext,
 ): Promise<Diagnostic | undefined> => {
-  const statuses = new Feed<ClusterStatus>();
+  const feed = makeFeed(config, context);
   const sessions = new Sessions();
   const hosts: string[] = [];
+  let offered = '';
+  const offerAddress = (): void => {
+    if (offered !== sessions.token) onAddress(`http://${hosts[0]}/?token=${sessions.token}`);
+    offered = sessions.token;
+  };
   const app = makeWebApp({
-    hosts,
-    sessions,
-    statuses,
-    drills: () => readDrills(config, context),
-    moves: async () => (await tellWhy(config, undefined, context)).moves,
-    machines: () => readMachines(config, context),
-    visitors: () => readVisitors(config, context),
-    marks: () => readMarks(config, context),
+    ...{ hosts, sessions, feed, offerAddress },
+    lookBack: async (atMs) => {
+      const found = await lookBack(config, atMs, context);
+      return [...found.diagnostics.map(({ message }) => message), lookBackText(found)].join('\n');
+    },
     work: work === 'offered' ? workOn(config, context) : undefined,
     files: new Map([
-      ...icons,
       [
         'page.js',
         { type: 'text/javascript; charset=utf-8', text: await readFile(path.join(pageFolder, 'page.js'), 'utf8') },
@@ -74,7 +65,7 @@ export const serveWeb = async (
       ],
     ]),
   });
-  const server = serve({ fetch: app.fetch, hostname: '127.0.0.1', port });
+  const server = serve({ fetch: app.fetch, hostname: '127.0.0.1', port }) as Server;
   const error = await once(server, 'listening').then(
     () => undefined,
     (error: NodeJS.ErrnoException) => error,
@@ -82,11 +73,13 @@ export const serveWeb = async (
   if (error !== undefined) return noPort(port, error);
   const { port: taken } = server.address() as AddressInfo;
   hosts.push(`127.0.0.1:${taken}`, `localhost:${taken}`);
-  onAddress(`http://127.0.0.1:${taken}/?token=${sessions.token}`);
+  offerAddress();
   try {
-    await statuses.supply((signal) => followStatus(config, { ...context, signal }), context.signal);
+    await feed.supply((signal) => followLive(config, { ...context, signal }), context.signal);
   } finally {
     server.close();
+    // An open page never leaves its connection idle.
+    server.closeAllConnections();
   }
   return undefined;
 };
@@ -99,15 +92,6 @@ const noPort = (port: number, { code, message }: NodeJS.ErrnoException): Diagnos
         : `Port ${port} of this machine cannot be used (${code ?? message}).`,
     remedy: 'Choose another port with --port, or leave --port out to use any free port.',
   });
-
-const mostDrills = 20;
-
-/** Returns the latest drills, newest first. */
-const readDrills = async (config: ClusterConfig, { env }: ActionContext): Promise<readonly unknown[]> =>
-  (await drillsOf(config, env))
-    .slice(-mostDrills)
-    .reverse()
-    .map(({ details: _details, records: _records, ...result }) => result);
 
 /** Executes only the work that the user has confirmed. If the prediction changes, it must be confirmed again. */
 const workOn = (config: ClusterConfig, context: ActionContext): WebWork => ({

@@ -6,8 +6,6 @@ export interface Session {
   /** Part of the page. Requests that change something must contain it. */
   readonly csrf: string;
   readonly beganMs: number;
-  /** Aborted at logout, so that open connections end too. */
-  readonly ended: AbortController;
   seenMs: number;
 }
 
@@ -50,7 +48,7 @@ export class Sessions {
       return undefined;
     }
     this.#token = secretText();
-    const session = { id: secretText(), csrf: secretText(), beganMs: now, seenMs: now, ended: new AbortController() };
+    const session = { id: secretText(), csrf: secretText(), beganMs: now, seenMs: now };
     this.#sessions.set(session.id, session);
     return session;
   }
@@ -69,7 +67,6 @@ export class Sessions {
   }
 
   close(id: string): void {
-    this.#sessions.get(id)?.ended.abort();
     this.#sessions.delete(id);
   }
 }

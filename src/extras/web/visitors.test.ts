@@ -8,14 +8,14 @@ import { commandKey, type Recording, recordedHost } from '../../../test/support/
 import type { ActionEnvironment } from '../../actions/action-context.ts';
 import { journalQuery } from '../../work/read-journal.ts';
 import { addUp, countsText } from './counts.ts';
-import { readMarks } from './marks.ts';
+import { readPast } from './marks.ts';
 import { minutesIn, type NodeMinutes, type Period, readVisitors, visitorsOf } from './visitors.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'relais-web-visitors-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const askAbout = (file: string): NodeMinutes => {
-  const { ask, read } = minutesIn(file);
+const askAbout = (file: string, settings = file): NodeMinutes => {
+  const { ask, read } = minutesIn(file, settings);
   const [program = '', ...words] = ask.argv;
   const { status, stdout, stderr } = spawnSync(program, words, { encoding: 'utf8' });
   return read({ exitCode: status ?? 1, stdout, stderr, elapsedMs: 0 });
@@ -67,13 +67,37 @@ it('does not take a node without numbers for one without visitors', () => {
   ]);
 });
 
+it('does not say of a spare that has never had a visitor that it does not count', () => {
+  expect(askAbout(path.join(folder, 'none'), folder)).toMatchObject({ kind: 'counts', minutes: [] });
+});
+
+it('finds the seconds in which no node served and counted, and none in a move or in the lines of an earlier version', () => {
+  const text = (...served: readonly (readonly [number, string])[]) =>
+    nodeWith(served.map(([minute, seconds]) => `${noon + 60 * minute} 1 0 0 0 0 0${seconds}\n`).join(''));
+  const one = text([-9, ''], [-5, ''], [0, ' 20'], [1, ' 60'], [2, ' 25'], [5, ' 59']);
+  const two = text([2, ' 34'], [3, ' 60'], [7, ' 40']);
+  const { hour, day } = visitorsOf(new Map(Object.entries({ one, two })), noon + 480);
+  expect(
+    hour.bars.flatMap(({ atS, uncountedS }) => (uncountedS === 0 ? [] : [[(atS - noon) / 60, uncountedS]])),
+  ).toEqual([
+    [4, 60],
+    [6, 60],
+    [7, 20],
+  ]);
+  expect(day.bars.at(-1)).toMatchObject({ uncountedS: 140, worstS: noon + 420 });
+});
+
 it.each([
   [{}, 'no requests.'],
+  [
+    { requests: 1, uncountedS: 40 },
+    '40 s not counted: the site may have been down. In the other time: 1 request, none failed.',
+  ],
   [{ requests: 1 }, '1 request, none failed.'],
   [{ requests: 20_000, errors: 1 }, '20,000 requests, 1 failed (under 0.1 %): 1 with an error.'],
   [
     { requests: 1000, refused: 990, late: 9 },
-    '1,000 requests, 999 failed (99 %): 990 refused in a traffic spike, 9 answered after 10 s or more.',
+    '1,000 requests, 999 failed (99 %): 990 refused, 9 answered after 10 s or more.',
   ],
 ])('describes %o', (counts, text) => {
   expect(countsText({ ...addUp(0, []), ...counts })).toBe(text);
@@ -102,7 +126,7 @@ it('shows the visitors of one node while the other one is down', async () => {
   expect(nodes.map(({ kind }) => kind)).toEqual(['no-answer', 'counts']);
 });
 
-it('marks the applies and the last moves within a day', async () => {
+it('marks the applies and all moves within a week', async () => {
   const hoursAgo = (hours: number): number => Math.round(Date.now() / 1000) - hours * 3600;
   const start = (hours: number, index: number): string =>
     `${hoursAgo(hours)}.000000 lan-slave pacemaker-controld[9]:  notice: Result of start operation for web-ip on ${index % 2 === 0 ? 'lan-master' : 'lan-slave'}: OK\n`;
@@ -112,11 +136,11 @@ it('marks the applies and the last moves within a day', async () => {
     return `${JSON.stringify({ about: { format: 'relais.history/1', id, began, who: 'ada' }, outcome: { outcome } })}\n`;
   };
   const context = survivorWith([
-    { asked: journalKey, stdout: [40, 30, 7, 5].map(start).join('') },
-    { asked: 'history', stdout: apply(25, 'done') + apply(8, 'done') + apply(2, 'rolled back') },
+    { asked: journalKey, stdout: [300, 200, 30, 20, 7, 5].map(start).join('') },
+    { asked: 'history', stdout: apply(170, 'done') + apply(8, 'done') + apply(2, 'rolled back') },
   ]);
   const [there, back] = ['web moved from lan-master to lan-slave', 'web moved from lan-slave to lan-master'];
-  expect((await readMarks(recordedConfig(), context)).map(({ title }) => title)).toEqual([
-    ...['apply by ada', back, there, 'apply by ada: rolled back'],
+  expect((await readPast(recordedConfig(), context)).marks.map(({ title }) => title)).toEqual([
+    ...[back, there, 'apply by ada', back, there, 'apply by ada: rolled back'],
   ]);
 });

@@ -10,6 +10,8 @@ export type CopyTrouble = z.output<typeof troubleSchema>;
 export interface Copies {
   readonly troubles: readonly CopyTrouble[];
   readonly setAside: readonly string[];
+  /** Those of which its Syncthing has told the state. */
+  readonly folders?: readonly string[] | undefined;
 }
 
 export const copies = defineFact<Copies>({
@@ -17,7 +19,11 @@ export const copies = defineFact<Copies>({
   ask: withTimeout(script('[ ! -x "$1" ] || exec "$1" state', copyProgramFile), 8000),
   read: ({ stdout }) => {
     const state = stateSchema.safeParse(parse(stdout)).data;
-    return { troubles: state?.troubles ?? [], setAside: state?.aside ?? [] };
+    return {
+      troubles: state?.troubles ?? [],
+      setAside: state?.aside ?? [],
+      folders: state?.folders?.map(({ folder }) => folder),
+    };
   },
 });
 

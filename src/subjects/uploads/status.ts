@@ -13,6 +13,16 @@ declare module '../../work/status/observed.ts' {
 export const status: StatusPart = {
   facts,
   required: { copies: 'whether files are replicated' },
+  summary: ({ config, answers }) => {
+    const nodesOf = (folder: string): readonly string[] =>
+      [...answers].flatMap(([node, answer]) =>
+        answer.kind === 'reached' && answer.copies.folders?.includes(folder) ? node : [],
+      );
+    const folders = config.services.flatMap(({ sync = [] }) => sync);
+    return folders.length === 0
+      ? {}
+      : { replicatedFolders: folders.map((folder) => ({ folder, nodes: nodesOf(folder) })) };
+  },
   findings: { copies: [copiedFolders] },
   catchesUp: ['status/copy-incomplete'],
   afterApply: { lasts: ['status/set-aside', 'status/many-deleted'] },

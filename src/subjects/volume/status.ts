@@ -1,8 +1,9 @@
 /** The part of `relais status` about mirrored volumes. */
+import { mirroredFoldersOf, writtenFoldersOf } from '../../config/mirrored-folders.ts';
 import type { FactValues } from '../../facts/fact.ts';
 import type { StatusPart } from '../status-part.ts';
 import { copiesOfVolumes, isExplained } from './findings.ts';
-import { volumeStates } from './volume-fact.ts';
+import { isMirroring, volumeStates } from './volume-fact.ts';
 
 const facts = { volumeStates };
 
@@ -12,6 +13,15 @@ declare module '../../work/status/observed.ts' {
 
 export const status: StatusPart = {
   facts,
+  summary: ({ config, answers }) => {
+    const mirroredFolders = mirroredFoldersOf(config).flatMap((volume) => {
+      const nodes = [...answers].flatMap(([node, answer]) =>
+        answer.kind === 'reached' && isMirroring(answer.volumeStates?.get(volume.name)) ? node : [],
+      );
+      return writtenFoldersOf({ mirrored: [volume] }).map((folder) => ({ folder, nodes }));
+    });
+    return mirroredFolders.length === 0 ? {} : { mirroredFolders };
+  },
   findings: { writes: [copiesOfVolumes] },
   preventsTakeover: ['status/volume-incomplete', 'status/volume-broken'],
   catchesUp: ['status/volume-incomplete'],

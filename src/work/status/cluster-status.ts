@@ -42,12 +42,22 @@ export interface ClusterStatus {
   readonly jobs?: readonly JobStatus[];
   /** The last minute of each node that counts its visitors. */
   readonly visitors?: readonly VisitorsStatus[];
+  /** The folders that Syncthing copies. Their problems are findings. */
+  readonly replicatedFolders?: readonly FolderStatus[];
+  /** The folders on mirrored volumes. */
+  readonly mirroredFolders?: readonly FolderStatus[];
   /** Problems and risks with their remedies, the worst first. */
   readonly findings: readonly Diagnostic[];
 }
 
 /** green: everything in the file works. yellow: visitors are served, but something is wrong. red: visitors are not served, or data is at risk. */
 export type Verdict = 'green' | 'yellow' | 'red';
+
+export interface FolderStatus {
+  readonly folder: string;
+  /** Those that answered, and report that they replicate it. */
+  readonly nodes: readonly string[];
+}
 
 export interface NodeStatus {
   readonly name: string;

@@ -24,6 +24,8 @@ export type Shown = Pick<
   | 'offsite'
   | 'jobs'
   | 'visitors'
+  | 'replicatedFolders'
+  | 'mirroredFolders'
 >;
 
 export interface Judged extends Shown {

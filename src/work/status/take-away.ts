@@ -70,7 +70,7 @@ const checkData = (node: string, { file }: ClusterConfig, status: ClusterStatus)
   );
 };
 
-const hasAllRows = (name: string, status: ClusterStatus): boolean =>
+export const hasAllRows = (name: string, status: ClusterStatus): boolean =>
   databasesIn(status).every(({ nodes }) =>
     nodes.some(({ node, state }) => node === name && ['ready', 'standby'].includes(state)),
   );

@@ -1,41 +1,65 @@
-/** Draws requests, failed ones and times above one time axis. Each has its own row and scale, so that a few failures show among many requests. */
+/** Draws requests, errors, waits and times above one time axis. Each has its own row and scale, so that a few failures show among many requests. */
 import { useState } from 'preact/hooks';
-import { type Counts, countsText, durationText, failedOf, numberText } from '../counts.ts';
+import { type Counts, countsText, durationText, numberText } from '../counts.ts';
 import type { Mark } from '../marks.ts';
 import type { Period } from '../visitors.ts';
 
 export const markSigns = { move: '▼', apply: '◇' } as const;
 
-export const clockOf = (atS: number): string => new Date(atS * 1000).toISOString().slice(11, 16);
+const clockOf = (atS: number): string => new Date(atS * 1000).toISOString().slice(11, 16);
+
+const weekdayOf = (atS: number): string => new Date(atS * 1000).toUTCString().slice(0, 3);
+
+/** The bars of a week are longer than an hour. */
+export const timeOf = (atS: number, barS: number): string =>
+  barS > 3600 ? `${weekdayOf(atS)} ${clockOf(atS)}` : clockOf(atS);
 
 export const spanOf = (atS: number, barS: number): string =>
-  barS === 60 ? clockOf(atS) : `${clockOf(atS)}–${clockOf(atS + barS)}`;
+  barS === 60 ? clockOf(atS) : `${timeOf(atS, barS)}–${clockOf(atS + barS)}`;
 
 interface Parts {
   readonly period: Period;
   readonly marks: readonly Mark[];
 }
 
-export const Charts = ({ period, marks }: Parts) => {
+interface Pointer {
+  readonly clientX: number;
+  readonly currentTarget: Element;
+}
+
+export const Charts = ({ period, marks, onMinute }: Parts & { readonly onMinute: (atS: number) => void }) => {
   const { bars, barS } = period;
   const [pointedAtS, setPointedAtS] = useState<number>();
   const pointed = bars.find(({ atS }) => atS === pointedAtS);
-  const point = ({ clientX, currentTarget }: { clientX: number; currentTarget: Element }): void => {
+  const barAt = ({ clientX, currentTarget }: Pointer) => {
     const { left, width } = currentTarget.getBoundingClientRect();
-    setPointedAtS(bars[Math.floor((bars.length * (clientX - left)) / width)]?.atS);
+    return bars[Math.floor((bars.length * (clientX - left)) / width)];
   };
-  const each = barS === 60 ? 'per minute' : `per ${barS / 60} minutes`;
+  const point = (event: Pointer): void => setPointedAtS(barAt(event)?.atS);
+  const choose = (event: Pointer): void => {
+    const bar = barAt(event);
+    if (bar !== undefined) onMinute(bar.worstS);
+  };
+  const each = barS === 60 ? 'per minute' : barS > 3600 ? `per ${barS / 3600} hours` : `per ${barS / 60} minutes`;
   const common = { period, marks, pointed };
   return (
     <>
-      <div class="charts" onPointerMove={point} onPointerDown={point}>
+      <div class="charts" onPointerMove={point} onPointerDown={point} onPointerUp={choose}>
         <Chart {...common} kind="requests" title={`Requests ${each}`} of={({ requests }) => requests} />
-        <Chart {...common} kind="failed" title={`Failed ${each}`} of={failedOf} />
+        <Chart
+          {...common}
+          kind="errors"
+          title={`Errors (HTTP 5xx) and refusals ${each}`}
+          of={(bar) => bar.errors + bar.refused}
+        />
+        <Chart {...common} kind="waits" title={`Abandoned or late ${each}`} of={(bar) => bar.abandoned + bar.late} />
         <Chart {...common} kind="time" title="Time for 9 in 10 answers of programs" of={({ p90Ms }) => p90Ms} />
         <Axis period={period} marks={marks} />
       </div>
       <p class="pointed quiet">
-        {pointed === undefined ? 'Times are in UTC. Point at a bar to see its numbers.' : barText(pointed, barS, marks)}
+        {pointed === undefined
+          ? 'Times are in UTC. Point at a bar to see its numbers, and click to see what happened then.'
+          : barText(pointed, barS, marks)}
       </p>
     </>
   );
@@ -55,7 +79,7 @@ const placeOf = ({ bars, barS }: Period, atS: number): number =>
   Math.min(100, (100 * (atS - (bars[0]?.atS ?? 0))) / (bars.length * barS));
 
 interface ChartParts extends Parts {
-  readonly kind: 'requests' | 'failed' | 'time';
+  readonly kind: 'requests' | 'errors' | 'waits' | 'time';
   readonly title: string;
   readonly of: (bar: Counts) => number;
   readonly pointed: Counts | undefined;
@@ -67,7 +91,13 @@ const lowestBar = 4;
 const Chart = ({ period, marks, kind, title, of, pointed }: ChartParts) => {
   const { bars } = period;
   const highest = Math.max(...bars.map(of));
-  const scale = highest === 0 ? 'none' : `up to ${(kind === 'time' ? durationText : numberText)(highest)}`;
+  const gaps = bars.filter(({ uncountedS }) => uncountedS > 0);
+  const scale =
+    highest === 0
+      ? gaps.length === 0
+        ? 'none'
+        : 'none counted'
+      : `up to ${(kind === 'time' ? durationText : numberText)(highest)}`;
   const width = 100 / bars.length;
   return (
     <figure class={highest === 0 ? 'empty' : kind}>
@@ -75,6 +105,9 @@ const Chart = ({ period, marks, kind, title, of, pointed }: ChartParts) => {
         {title} <b>{scale}</b>
       </figcaption>
       <svg role="img" aria-label={`${title}: ${scale}`}>
+        {gaps.map(({ atS }) => (
+          <rect key={atS} class="uncounted" x={`${placeOf(period, atS)}%`} width={`${width}%`} height="100%" />
+        ))}
         {pointed && <rect class="band" x={`${placeOf(period, pointed.atS)}%`} width={`${width}%`} height="100%" />}
         {marks.map(({ kind, atS, title }) => {
           const x = `${placeOf(period, atS)}%`;
@@ -91,10 +124,10 @@ const Chart = ({ period, marks, kind, title, of, pointed }: ChartParts) => {
   );
 };
 
-/** Four labels fit on a phone. */
+/** Four times fit on a phone, or seven days. */
 const Axis = ({ period, marks }: Parts) => {
   const { bars, barS } = period;
-  const everyS = (bars.length * barS) / 4;
+  const everyS = Math.min(86_400, (bars.length * barS) / 4);
   return (
     <svg class="axis" aria-hidden="true">
       {marks.map(({ kind, atS, title }) => (
@@ -107,7 +140,7 @@ const Axis = ({ period, marks }: Parts) => {
         .map(({ atS }) => (
           <svg key={atS} x={`${placeOf(period, atS)}%`} aria-hidden="true">
             <line y2="16" />
-            <text y="30">{clockOf(atS)}</text>
+            <text y="30">{(everyS === 86_400 ? weekdayOf : clockOf)(atS)}</text>
           </svg>
         ))}
     </svg>

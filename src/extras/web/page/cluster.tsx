@@ -1,10 +1,9 @@
 /** Shows the nodes with their services, links and buttons, and the arbiter. */
 import type { WorkWish } from '../../../actions/planned-work/check-work.ts';
 import { gradeText } from '../../../plan/impact/fencing-grade.ts';
-import { allBackupsRows } from '../../../subjects/database/backups/backups-status.ts';
-import { databaseRows, databasesIn } from '../../../subjects/database/database-status.ts';
 import { jobRows } from '../../../subjects/jobs/job-status.ts';
 import type { ArbiterStatus, ClusterStatus, NodeStatus } from '../../../work/status/cluster-status.ts';
+import { Title } from './knowledge.tsx';
 import { type OnWish, WorkButton } from './work-dialog.tsx';
 
 interface Parts {
@@ -12,12 +11,19 @@ interface Parts {
   readonly onWish: OnWish;
 }
 
-export const Cluster = ({ status, onWish }: Parts) => {
+/** @param fit the nodes that could serve visitors */
+export const Cluster = ({
+  status,
+  fit,
+  ageMs,
+  onWish,
+}: Parts & { readonly fit: readonly string[]; readonly ageMs: number | undefined }) => {
   const { nodes, arbiter } = status;
   // The arbiter is shown at the link of two nodes, or below more than two nodes.
   const isBetween = nodes.length === 2;
   return (
     <section aria-label="Nodes">
+      <Title ageMs={ageMs}>Nodes</Title>
       <div class={`nodes ${isBetween ? 'two' : ''}`}>
         {nodes.map((node, index) => (
           <>
@@ -29,7 +35,7 @@ export const Cluster = ({ status, onWish }: Parts) => {
                 arbiter={isBetween ? arbiter : undefined}
               />
             )}
-            <Node key={node.name} node={node} status={status} onWish={onWish} />
+            <Node key={node.name} node={node} isFit={fit.includes(node.name)} status={status} onWish={onWish} />
           </>
         ))}
       </div>
@@ -50,7 +56,7 @@ const signs: Readonly<Record<NodeStatus['state'], string>> = {
   unknown: '?',
 };
 
-const Node = ({ node, status, onWish }: Parts & { readonly node: NodeStatus }) => {
+const Node = ({ node, isFit, status, onWish }: Parts & { readonly node: NodeStatus; readonly isFit: boolean }) => {
   const { name, address, state } = node;
   const held = status.services.filter(({ carriers }) => carriers.includes(name));
   const isWorking = status.workUnderWay !== undefined;
@@ -67,7 +73,9 @@ const Node = ({ node, status, onWish }: Parts & { readonly node: NodeStatus }) =
             {service.name} <span>{service.visitedAt ?? service.address}</span>
           </li>
         ))}
-        {held.length === 0 && <li class="none">{whyNone(node, status)}</li>}
+        {held.length === 0 && (
+          <li class="none">{whyNone(node) ?? (isFit ? 'ready to take over' : 'cannot take over')}</li>
+        )}
       </ul>
       <p class="work">
         {(state === 'standby' || state === 'maintenance') && (
@@ -94,19 +102,11 @@ const Node = ({ node, status, onWish }: Parts & { readonly node: NodeStatus }) =
 const stateText = ({ state, pacemaker }: NodeStatus, { viewOf }: ClusterStatus): string =>
   state === 'offline' && pacemaker === 'active' ? `running, but no contact with ${viewOf}` : state;
 
-/** Findings that prevent an online node from taking over. */
-const cold = new Set(['status/instance-missing', 'status/instance-silent', 'status/node-missed-apply']);
-
-const whyNone = ({ name, state, ssh }: NodeStatus, { findings, ...status }: ClusterStatus): string => {
-  if (state === 'standby' || state === 'maintenance') return 'not used for services';
-  if (state !== 'online') return 'no services';
-  // The cluster needs some seconds to notice that a node is lost.
+const whyNone = ({ state, ssh }: NodeStatus): string | undefined => {
+  // Also while it is online: the cluster needs some seconds to notice that a node is lost.
   if (ssh !== 'reached' && ssh !== 'not-asked') return 'does not answer';
-  const behind = databasesIn(status)
-    .flatMap(({ nodes }) => nodes)
-    .find((each) => each.node === name && !['ready', 'standby'].includes(each.state));
-  if (behind !== undefined) return `cannot take over: database ${behind.state}`;
-  return findings.some(({ host, code }) => host === name && cold.has(code)) ? 'cannot take over' : 'ready to take over';
+  if (state === 'standby' || state === 'maintenance') return 'not used for services';
+  return state === 'online' ? undefined : 'no services';
 };
 
 interface LinkParts {
@@ -117,8 +117,10 @@ interface LinkParts {
 
 const Link = ({ from, to, arbiter }: LinkParts) => {
   const down = [...new Set([...(from?.linksDown ?? []), ...to.linksDown].map((link) => link.replace(/ to .*/, '')))];
-  const areThere = [from, to].every((node) => node?.corosync === 'active');
-  const says = down.length > 0 ? `${down.join(', ')} down` : areThere ? 'connected' : 'no contact';
+  const states = [from?.state, to.state];
+  const areThere = states.every((state) => state !== 'offline' && state !== 'unclean' && state !== 'unknown');
+  const apart = states.includes('unknown') ? 'not known' : 'no contact';
+  const says = down.length > 0 ? `${down.join(', ')} down` : areThere ? 'connected' : apart;
   return (
     <div class={`link ${down.length > 0 ? 'down' : areThere ? 'up' : 'none'}`}>
       <p>{says}</p>
@@ -138,15 +140,13 @@ const Arbiter = ({ arbiter }: { readonly arbiter: ArbiterStatus | undefined }) =
   );
 };
 
-/** Shows database, backups, jobs, quorum, fencing and maintenance mode. */
+/** Shows jobs, quorum, fencing and maintenance mode. */
 const Facts = ({ status, onWish }: Parts) => {
-  const { quorum, fencing, findings, workUnderWay, database, backups, jobs } = status;
+  const { quorum, fencing, findings, workUnderWay, jobs } = status;
   const isMaintained = findings.some(({ code }) => code === 'status/maintenance');
   const other: WorkWish = { kind: 'maintenance', mode: isMaintained ? 'off' : 'on' };
   return (
     <dl class="facts">
-      {database !== undefined && <Rows title="Database" of={databaseRows(status)} />}
-      {backups !== undefined && <Rows title="Backups" of={allBackupsRows(status)} />}
       {jobs !== undefined && (
         <Rows title="Jobs" of={jobRows(jobs).map((cells) => [cells.slice(0, -1).filter(Boolean).join(', ')])} />
       )}

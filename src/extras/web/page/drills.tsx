@@ -1,22 +1,14 @@
 /** Shows the last drills: the longest gap, the limit of the file, and the gaps of earlier drills. */
-import { useEffect, useState } from 'preact/hooks';
 import type { DrillResult } from '../../../work/drill-result.ts';
 
-export const Drills = () => {
-  const [drills, setDrills] = useState<readonly DrillResult[]>();
-  useEffect(() => {
-    fetch('/drills')
-      .then((answer) => answer.json())
-      .then((results) => setDrills(results as DrillResult[]))
-      .catch(() => {});
-  }, []);
-  if (drills === undefined) return null;
+export const Drills = ({ drills }: { readonly drills: readonly DrillResult[] }) => {
   return (
     <section>
       <h2>Drills</h2>
       {drills.length === 0 && (
         <p>
-          No drill yet. Try one when a short interruption does not matter: <code>relais drill stop-cluster</code>
+          No drill has run from this machine. Try one when a short interruption does not matter:{' '}
+          <code>relais drill stop-cluster</code>
         </p>
       )}
       {[...Map.groupBy(drills, ({ drill }) => drill)].map(([name, [latest, ...earlier]]) =>

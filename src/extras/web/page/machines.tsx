@@ -1,30 +1,21 @@
-/** Shows the nodes side by side: updates, disks, copied folders, and the versions of their programs. */
-import { useEffect, useState } from 'preact/hooks';
-import type { Machine, Machines as Seen } from '../machines.ts';
+/** Shows the nodes side by side: updates, disks, and the versions of their programs. */
+import type { NodeStatus } from '../../../work/status/cluster-status.ts';
+import type { Machine } from '../machines.ts';
+import { Title } from './knowledge.tsx';
 
-/** These change rarely. */
-const everyMs = 10 * 60_000;
+interface Parts {
+  readonly machines: readonly Machine[] | undefined;
+  readonly nodes: readonly NodeStatus[];
+  readonly ageMs: number | undefined;
+}
 
-/** @param of changes when a node begins or ceases to answer, so that all are asked again */
-export const Machines = ({ of }: { readonly of: string }) => {
-  const [seen, setSeen] = useState<Seen>();
-  useEffect(() => {
-    const ask = (): void => {
-      fetch('/machines')
-        .then((answer) => answer.json())
-        .then((told) => setSeen(told as Seen))
-        .catch(() => {});
-    };
-    ask();
-    const timer = setInterval(ask, everyMs);
-    return () => clearInterval(timer);
-  }, [of]);
-  if (seen === undefined || seen.machines.length === 0) return null;
-  const { machines } = seen;
+export const Machines = ({ machines = [], nodes, ageMs }: Parts) => {
+  const silent = nodes.map(({ name }) => name).filter((name) => !machines.some(({ node }) => node === name));
   return (
     <section>
-      <h2>Machines</h2>
-      <div class="machines">
+      <Title ageMs={ageMs}>Machines</Title>
+      {ageMs !== undefined && silent.length > 0 && <p class="missing">No answer from {silent.join(', ')}.</p>}
+      <div class="machines" hidden={machines.length === 0}>
         <table>
           <thead>
             <tr>
@@ -37,7 +28,7 @@ export const Machines = ({ of }: { readonly of: string }) => {
             </tr>
           </thead>
           <tbody>
-            {rowsOf(seen).map(({ title, cells }) => (
+            {rowsOf(machines).map(({ title, cells }) => (
               <tr key={title}>
                 <th scope="row">{title}</th>
                 {cells.map(({ text, isBad = false }, at) => (
@@ -65,7 +56,7 @@ interface Row {
   readonly cells: readonly Cell[];
 }
 
-const rowsOf = ({ machines, folders }: Seen): readonly Row[] => {
+const rowsOf = (machines: readonly Machine[]): readonly Row[] => {
   const row = (title: string, cellOf: (machine: Machine) => Cell): Row => ({ title, cells: machines.map(cellOf) });
   const mounts = [...new Set(machines.flatMap(({ disks }) => disks.map(({ mount }) => mount)))];
   const programs = [...new Set(machines.flatMap(({ versions }) => Object.keys(versions)))];
@@ -75,7 +66,6 @@ const rowsOf = ({ machines, folders }: Seen): readonly Row[] => {
     ...mounts
       .filter((mount) => mount !== '/tmp')
       .map((mount) => row(`Disk ${mount}`, (machine) => roomOf(machine, mount))),
-    ...folders.map((folder) => row(folder, (machine) => copyOf(machine, folder))),
     row('System', ({ system }) => ({ text: system.replace('GNU/Linux ', '') })),
     ...programs.map((name) => {
       const all = new Set(machines.map(({ versions }) => versions[name]));
@@ -95,11 +85,6 @@ const updatesOf = ({ updates }: Machine): Cell => {
   const { count, security } = updates;
   if (count === 0) return { text: 'none' };
   return { text: `${count}${security === 0 ? '' : `, ${security} of them for security`}`, isBad: security > 0 };
-};
-
-const copyOf = ({ uncopied }: Machine, folder: string): Cell => {
-  if (uncopied === undefined) return { text: 'not known' };
-  return uncopied.includes(folder) ? { text: 'not replicated: see above', isBad: true } : { text: 'replicated' };
 };
 
 /** Findings begin at about the same share. */

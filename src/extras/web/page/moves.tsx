@@ -1,20 +1,16 @@
 /** Shows the last moves of services and their causes, like `relais why`. */
-import { useEffect, useState } from 'preact/hooks';
-import type { Move } from '../../../work/story.ts';
+import type { Past } from '../marks.ts';
+import { Title } from './knowledge.tsx';
 
-/** @param of changes when a service has moved, so that the list is loaded again */
-export const Moves = ({ of }: { readonly of: string }) => {
-  const [moves, setMoves] = useState<readonly Move[]>([]);
-  useEffect(() => {
-    fetch('/moves')
-      .then((answer) => answer.json())
-      .then((told) => setMoves(told as Move[]))
-      .catch(() => {});
-  }, [of]);
-  if (moves.length === 0) return null;
+export const Moves = ({ past, ageMs }: { readonly past: Past | undefined; readonly ageMs: number | undefined }) => {
+  const { moves = [], silent = [] } = past ?? {};
   return (
-    <section>
-      <h2>Last moves</h2>
+    <section aria-label="Last moves">
+      <Title ageMs={ageMs}>Last moves</Title>
+      {silent.length > 0 && (
+        <p class="missing">No answer from {silent.join(', ')}, so moves may be missing here and in the charts.</p>
+      )}
+      {past !== undefined && moves.length + silent.length === 0 && <p>The journals of the nodes have none.</p>}
       {moves.map((move) => (
         <details key={`${move.service} ${move.atMs}`}>
           <summary>

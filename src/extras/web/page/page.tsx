@@ -1,10 +1,11 @@
-/** The cluster's page: state, problems, nodes, services, visitors, last moves and drills. All data comes from relais web on the same machine. */
+/** The cluster's page: state, what is safe, problems, nodes, services, visitors, last moves and drills. All data comes from relais web on the same machine. */
 import { render } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import type { ClusterStatus } from '../../../work/status/cluster-status.ts';
+import type { Live } from '../dashboard.ts';
 import { Cluster } from './cluster.tsx';
 import { Drills } from './drills.tsx';
 import { OtherFindings, Remedy } from './findings.tsx';
+import { Age, spanText, useKnowledge } from './knowledge.tsx';
 import { Machines } from './machines.tsx';
 import { Moves } from './moves.tsx';
 import { askServer, canWork } from './server.ts';
@@ -13,84 +14,128 @@ import { Visitors } from './visitors.tsx';
 import { type Wish, WorkDialog } from './work-dialog.tsx';
 
 const Page = () => {
-  const { status, seenAt, isLost } = useStatus();
+  const { values, agesMs, doubt } = useKnowledge();
   const [wish, setWish] = useState<Wish>();
-  useEffect(() => {
-    if (status === undefined) return;
-    document.title =
-      `${signs[status.verdict]} ${status.cluster} ${status.services[0]?.visitedAt ?? status.services[0]?.address ?? ''}`.trim();
-    document.querySelector('link[rel=icon]')?.setAttribute('href', `/page/${status.verdict}.svg`);
-  }, [status]);
-  if (status === undefined) return <p class="wait">{isLost ? over : 'Checking the cluster …'}</p>;
-  const { workUnderWay: work, findings } = status;
-  const [worst] = findings;
-  const answering = status.nodes.map(({ name, ssh }) => `${name} ${ssh}`).join();
-  const serving = status.services.map(({ name, carriers }) => `${name} ${carriers}`).join();
+  const { live, visitors, past, machines } = values;
+  const isKnown = live !== undefined && doubt === undefined;
+  useTab(live, isKnown ? live.status.verdict : 'unknown');
   return (
     <>
-      {isLost && (
-        <p class="lost" role="alert">
-          {over}
-        </p>
+      {isKnown ? (
+        <>
+          <Verdict of={live} ageMs={agesMs.live} />
+          <Safeties of={live} />
+          <OtherFindings status={live.status} />
+          <Cluster status={live.status} fit={live.fit} ageMs={agesMs.live} onWish={setWish} />
+          <Services status={live.status} ageMs={agesMs.live} onWish={setWish} />
+          <Visitors seen={visitors} marks={past?.marks ?? []} ageMs={agesMs.visitors} />
+          <Machines machines={machines} nodes={live.status.nodes} ageMs={agesMs.machines} />
+          <Moves past={past} ageMs={agesMs.past} />
+          <Drills drills={live.drills} />
+          <footer>
+            <span>Reported by {live.status.viewOf ?? 'this machine'}</span>
+            <button type="button" onClick={() => void askServer('/end', {}).finally(() => location.reload())}>
+              Log out
+            </button>
+          </footer>
+        </>
+      ) : (
+        <Unknown last={live} ageMs={agesMs.live} doubt={doubt} />
       )}
-      <header class={status.verdict}>
-        <h1>{status.cluster}</h1>
-        <p role="status">
-          <strong>
-            <span aria-hidden="true">{signs[status.verdict]}</span> {status.verdict.toUpperCase()}
-          </strong>{' '}
-          {status.headline.replace(/ \(and \d+ more\)$/, '')}
-        </p>
-        {work !== undefined && (
-          <p class="under-way">
-            relais {work.doing} is running. {work.who} started it on {work.from} {sinceText(work.sinceSeconds)} ago.
-            Wait until it has finished: it may be the cause of problems on this page.
-          </p>
-        )}
-        {worst !== undefined && work === undefined && <Remedy of={worst} status={status} />}
-      </header>
-      <OtherFindings status={status} />
-      <Cluster status={status} onWish={setWish} />
-      <Services status={status} onWish={setWish} />
-      <Visitors of={`${answering} ${serving} ${work?.doing}`} />
-      <Machines of={answering} />
-      <Moves of={serving} />
-      <Drills />
-      <footer>
-        <span>
-          Reported by {status.viewOf ?? 'this machine'} at {seenAt}
-        </span>
-        <button type="button" onClick={() => void askServer('/end', {}).finally(() => location.reload())}>
-          Log out
-        </button>
-      </footer>
-      {canWork && <WorkDialog wish={wish} onClose={() => setWish(undefined)} />}
+      {canWork && wish !== undefined && <WorkDialog wish={wish} onClose={() => setWish(undefined)} />}
     </>
   );
 };
 
-/** Returns the latest status from the server. */
-const useStatus = () => {
-  const [seen, setSeen] = useState<{ readonly status: ClusterStatus; readonly seenAt: string }>();
-  const [isLost, setLost] = useState(false);
+const signs = { green: '●', yellow: '▲', red: '■', unknown: '?' } as const;
+
+const colours = { green: '#1b7a3d', yellow: '#c98a00', red: '#c62828', unknown: '#9aa0ac' } as const;
+
+/** The icon is drawn here, because relais web may be gone when it has to change. */
+const useTab = (live: Live | undefined, verdict: keyof typeof signs): void => {
+  const [service] = live?.status.services ?? [];
+  const title = `${signs[verdict]} ${live?.status.cluster ?? 'relais'} ${service?.visitedAt ?? service?.address ?? ''}`;
   useEffect(() => {
-    const events = new EventSource('/status');
-    events.onmessage = ({ data }: MessageEvent<string>) => {
-      setSeen({ status: JSON.parse(data) as ClusterStatus, seenAt: new Date().toTimeString().slice(0, 8) });
-      setLost(false);
-    };
-    events.onerror = () => setLost(true);
-    return () => events.close();
-  }, []);
-  return { ...seen, isLost };
+    const icon = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 16 16"><rect width="7" height="16" rx="2" fill="${colours[verdict]}"/><rect x="9" width="7" height="16" rx="2" fill="${colours.unknown}"/></svg>`;
+    document.title = title.trim();
+    document.querySelector('link[rel=icon]')?.setAttribute('href', `data:image/svg+xml,${encodeURIComponent(icon)}`);
+  }, [title, verdict]);
 };
 
-const signs = { green: '●', yellow: '▲', red: '■' } as const;
+const Verdict = ({ of: { status }, ageMs }: { readonly of: Live; readonly ageMs: number | undefined }) => {
+  const { workUnderWay: work, findings } = status;
+  const [worst] = findings;
+  return (
+    <header class={status.verdict}>
+      <h1>
+        {status.cluster} <Age ms={ageMs} />
+      </h1>
+      <p role="status">
+        <strong>
+          <span aria-hidden="true">{signs[status.verdict]}</span> {status.verdict.toUpperCase()}
+        </strong>{' '}
+        {status.headline.replace(/ \(and \d+ more\)$/, '')}
+      </p>
+      {work !== undefined && (
+        <p class="under-way">
+          relais {work.doing} is running. {work.who} started it on {work.from}{' '}
+          {spanText(1000 * work.sinceSeconds + (ageMs ?? 0))} ago. Wait until it has finished: it may be the cause of
+          problems on this page.
+        </p>
+      )}
+      {worst !== undefined && work === undefined && <Remedy of={worst} status={status} />}
+    </header>
+  );
+};
 
-const over =
-  'relais web does not answer, so this page may be outdated. Start relais web again and open the address that it prints.';
+const Safeties = ({ of: { safety } }: { readonly of: Live }) => (
+  <section class="safeties" aria-label="What is safe">
+    {safety.map(({ title, state, lines }) => (
+      <article key={title} class={state.replace(' ', '-')} aria-label={title}>
+        <h2>
+          {title}: <strong>{state}</strong>
+        </h2>
+        {lines.slice(0, mostLines).map((line) => (
+          <p key={line}>{line}</p>
+        ))}
+        {lines.length > mostLines && (
+          <details>
+            <summary>{lines.length - mostLines} more</summary>
+            {lines.slice(mostLines).map((line) => (
+              <p key={line}>{line}</p>
+            ))}
+          </details>
+        )}
+      </article>
+    ))}
+  </section>
+);
 
-const sinceText = (seconds: number): string => (seconds < 120 ? `${seconds} s` : `${Math.round(seconds / 60)} min`);
+const mostLines = 4;
+
+interface UnknownParts {
+  readonly last: Live | undefined;
+  readonly ageMs: number | undefined;
+  readonly doubt: string | undefined;
+}
+
+/** It takes the place of the whole page: a chart or a node that stayed would look as if it were current. */
+const Unknown = ({ last, ageMs = 0, doubt }: UnknownParts) =>
+  doubt === undefined ? (
+    <p class="wait">Checking the cluster …</p>
+  ) : (
+    <header class="unknown">
+      <h1>{last?.status.cluster ?? 'relais'}</h1>
+      <p role="alert">
+        <strong>UNKNOWN</strong> {doubt}
+      </p>
+      {last !== undefined && (
+        <p class="remedy">
+          The last report is {spanText(ageMs)} old, and may no longer be true: {last.status.headline}
+        </p>
+      )}
+    </header>
+  );
 
 const main = document.querySelector('#page');
 if (main !== null) {

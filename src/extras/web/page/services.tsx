@@ -1,5 +1,6 @@
 /** Shows each service's address, its node, the answers of its sites, and how long their certificates are valid. */
 import type { ClusterStatus, PageStatus, ServiceStatus } from '../../../work/status/cluster-status.ts';
+import { Title } from './knowledge.tsx';
 import { type OnWish, WorkButton } from './work-dialog.tsx';
 
 interface Parts {
@@ -7,9 +8,9 @@ interface Parts {
   readonly onWish: OnWish;
 }
 
-export const Services = ({ status, onWish }: Parts) => (
+export const Services = ({ status, ageMs, onWish }: Parts & { readonly ageMs: number | undefined }) => (
   <section>
-    <h2>Services</h2>
+    <Title ageMs={ageMs}>Services</Title>
     {status.services.map((service) => (
       <Service key={service.name} service={service} status={status} onWish={onWish} />
     ))}
@@ -19,7 +20,8 @@ export const Services = ({ status, onWish }: Parts) => (
 const Service = ({ service, status, onWish }: Parts & { readonly service: ServiceStatus }) => {
   const { name, address, moreAddresses, carriers, pages } = service;
   const others = status.nodes.filter((node) => node.state === 'online' && !carriers.includes(node.name));
-  const where = carriers.length === 0 ? 'on no node' : `on ${carriers.join(' AND ')}`;
+  const nowhere = status.nodes.every(({ ssh }) => ssh === 'reached') ? 'on no node' : 'on no node that answers';
+  const where = carriers.length === 0 ? nowhere : `on ${carriers.join(' AND ')}`;
   return (
     <article class="service">
       <h3>{name}</h3>

@@ -1,60 +1,48 @@
-/** Shows what visitors got in the last hour or day: as a sentence, as charts with moves and applies, and as a table. */
-import { useEffect, useState } from 'preact/hooks';
+/** Shows what visitors got in the last hour, day or week: as a sentence, as charts with moves and applies, and as a table. */
+import { useState } from 'preact/hooks';
 import { addUp, countsText, durationText, failedOf, numberText } from '../counts.ts';
 import type { Mark } from '../marks.ts';
 import type { CountingNode, Period, Visitors as Seen } from '../visitors.ts';
-import { Charts, clockOf, markSigns, spanOf } from './charts.tsx';
+import { Charts, markSigns, spanOf, timeOf } from './charts.tsx';
+import { Title } from './knowledge.tsx';
+import { LookBack } from './look-back.tsx';
 
-const periods = { hour: 'Last hour', day: 'Last 24 hours' } as const;
+const periods = { hour: 'Last hour', day: 'Last 24 hours', week: 'Last 7 days' } as const;
 
-/** @param of changes when a node begins or ceases to answer, a service moves, or an apply begins or ends */
-export const Visitors = ({ of }: { readonly of: string }) => {
-  const seen = useAnswer<Seen>('/visitors', of, 60_000);
-  // Reading the journals costs the nodes more.
-  const marks = useAnswer<readonly Mark[]>('/marks', of, 600_000) ?? [];
+interface VisitorsParts {
+  readonly seen: Seen | undefined;
+  readonly marks: readonly Mark[];
+  readonly ageMs: number | undefined;
+}
+
+export const Visitors = ({ seen, marks, ageMs }: VisitorsParts) => {
   const [shown, setShown] = useState<keyof typeof periods>('hour');
-  if (seen === undefined || seen.nodes.length === 0) return null;
-  const isCounted = seen.nodes.some(({ kind }) => kind === 'counts');
+  if (seen?.nodes.length === 0) return null;
+  const isCounted = seen?.nodes.some(({ kind }) => kind === 'counts');
   return (
     <section class="visitors">
       <div class="title">
-        <h2>Visitors</h2>
+        <Title ageMs={ageMs}>Visitors</Title>
         {isCounted &&
-          (['hour', 'day'] as const).map((name) => (
+          (['hour', 'day', 'week'] as const).map((name) => (
             <button key={name} type="button" aria-pressed={name === shown} onClick={() => setShown(name)}>
               {periods[name]}
             </button>
           ))}
       </div>
-      <div class="card">
-        {seen.nodes.map((node) => (
-          <Gap key={node.node} of={node} />
-        ))}
-        {isCounted && <Counted key={shown} title={periods[shown]} period={seen[shown]} marks={marks} />}
-      </div>
+      {seen !== undefined && (
+        <div class="card">
+          {seen.nodes.map((node) => (
+            <Gap key={node.node} of={node} />
+          ))}
+          {isCounted && seen.firstS > (seen[shown].bars[1]?.atS ?? 0) && (
+            <p class="missing">The figures begin on {timeOf(seen.firstS, 86_400)} UTC.</p>
+          )}
+          {isCounted && <Counted key={shown} title={periods[shown]} period={seen[shown]} marks={marks} />}
+        </div>
+      )}
     </section>
   );
-};
-
-/** Asks again at this interval, and when `of` changes. A node that is down delays answers, so they may arrive out of order. */
-const useAnswer = <T,>(path: string, of: string, everyMs: number): T | undefined => {
-  const [answer, setAnswer] = useState<T>();
-  useEffect(() => {
-    const outdated = new AbortController();
-    const ask = (): void => {
-      fetch(path, { signal: outdated.signal })
-        .then((response) => response.json())
-        .then((value) => setAnswer(value as T))
-        .catch(() => {});
-    };
-    ask();
-    const timer = setInterval(ask, everyMs);
-    return () => {
-      clearInterval(timer);
-      outdated.abort();
-    };
-  }, [path, of, everyMs]);
-  return answer;
 };
 
 /** Names a node whose requests are missing or misplaced, so that nobody takes an empty chart for a quiet day. */
@@ -89,6 +77,7 @@ interface Parts {
 }
 
 const Counted = ({ title, period, marks: all }: Parts) => {
+  const [minuteS, setMinuteS] = useState<number>();
   const sum = addUp(0, period.bars);
   const marks = all.filter(({ atS }) => atS >= (period.bars[0]?.atS ?? 0));
   return (
@@ -96,35 +85,48 @@ const Counted = ({ title, period, marks: all }: Parts) => {
       <p>
         <b>{title}:</b> {countsText(sum)}
       </p>
-      {sum.requests > 0 && <Charts period={period} marks={marks} />}
-      <Marks marks={marks} />
-      {sum.requests > 0 && <Numbers period={period} />}
+      {sum.uncountedS > 0 && (
+        <p class="missing">
+          In the shaded times, no node that answers had the address and counted. Visitors who got no connection are in
+          no log.
+        </p>
+      )}
+      <Charts period={period} marks={marks} onMinute={setMinuteS} />
+      {minuteS !== undefined && <LookBack key={minuteS} atS={minuteS} onClose={() => setMinuteS(undefined)} />}
+      <Marks marks={marks} barS={period.barS} />
+      {sum.requests + sum.uncountedS > 0 && <Numbers period={period} onMinute={setMinuteS} />}
     </>
   );
 };
 
 const mostListed = 8;
 
-const Marks = ({ marks }: { readonly marks: readonly Mark[] }) =>
+const Marks = ({ marks, barS }: { readonly marks: readonly Mark[]; readonly barS: number }) =>
   marks.length === 0 ? null : (
     <ul class="marks">
       {marks.length > mostListed && <li class="quiet">{marks.length - mostListed} earlier moves or applies, then:</li>}
       {marks.slice(-mostListed).map(({ kind, atS, title }) => (
         <li key={`${atS} ${title}`}>
-          <span aria-hidden="true">{markSigns[kind]}</span> <time>{clockOf(atS)}</time> {title}
+          <span aria-hidden="true">{markSigns[kind]}</span> <time>{timeOf(atS, barS)}</time> {title}
         </li>
       ))}
     </ul>
   );
 
 /** The charts for a keyboard or a screen reader, newest first. */
-const Numbers = ({ period: { bars, barS } }: { readonly period: Period }) => (
+const Numbers = ({
+  period: { bars, barS },
+  onMinute,
+}: {
+  readonly period: Period;
+  readonly onMinute: (atS: number) => void;
+}) => (
   <details>
     <summary>As a table</summary>
     <table>
       <thead>
         <tr>
-          {['UTC', 'Requests', 'Failed', 'Time'].map((title) => (
+          {['UTC', 'Requests', 'Failed', 'Time', 'Not counted'].map((title) => (
             <th key={title} scope="col">
               {title}
             </th>
@@ -133,14 +135,19 @@ const Numbers = ({ period: { bars, barS } }: { readonly period: Period }) => (
       </thead>
       <tbody>
         {bars
-          .filter(({ requests }) => requests > 0)
+          .filter(({ requests, uncountedS }) => requests + uncountedS > 0)
           .toReversed()
           .map((bar) => (
             <tr key={bar.atS}>
-              <th scope="row">{spanOf(bar.atS, barS)}</th>
+              <th scope="row">
+                <button type="button" onClick={() => onMinute(bar.worstS)}>
+                  {spanOf(bar.atS, barS)}
+                </button>
+              </th>
               <td>{numberText(bar.requests)}</td>
               <td>{numberText(failedOf(bar))}</td>
               <td>{bar.p90Ms === 0 ? '' : durationText(bar.p90Ms)}</td>
+              <td>{bar.uncountedS === 0 ? '' : `${bar.uncountedS} s`}</td>
             </tr>
           ))}
       </tbody>

@@ -40,8 +40,8 @@ export const WorkButton = ({ wish, on, onWish, isWorking, children }: ButtonPart
 
 type Stage = { readonly kind: 'predicting' | 'working' } | { readonly kind: 'answered'; readonly answer: WorkAnswer };
 
-/** There is one dialog for the whole page, because the button that opened it may disappear during the work. */
-export const WorkDialog = ({ wish, onClose }: { readonly wish: Wish | undefined; readonly onClose: () => void }) => {
+/** There is one dialog for the whole page, because the button that opened it may disappear during the work. It is made again each time, so that a late answer reaches no other one. */
+export const WorkDialog = ({ wish, onClose }: { readonly wish: Wish; readonly onClose: () => void }) => {
   const dialog = useRef<HTMLDialogElement>(null);
   const close = useRef<HTMLButtonElement>(null);
   const [stage, setStage] = useState<Stage>({ kind: 'predicting' });
@@ -51,24 +51,22 @@ export const WorkDialog = ({ wish, onClose }: { readonly wish: Wish | undefined;
     setStage({ kind: 'answered', answer: await askServer(path, body) });
   };
   useEffect(() => {
-    if (wish === undefined) return;
-    setTyped('');
     dialog.current?.showModal();
     void ask('predicting', '/predict', wish.work);
   }, [wish]);
   const carryOut = (digest: string): void => {
     // This button disappears, so the focus must move first.
     close.current?.focus();
-    void ask('working', '/work', { wish: wish?.work, digest, typed });
+    void ask('working', '/work', { wish: wish.work, digest, typed });
   };
   const answer = stage.kind === 'answered' ? stage.answer : undefined;
   const digest = answer?.kind === 'fit' ? answer.digest : undefined;
-  const toType = digest !== undefined && wish?.work.kind === 'reboot' ? wish.work.node : undefined;
+  const toType = digest !== undefined && wish.work.kind === 'reboot' ? wish.work.node : undefined;
   const name = useRef<HTMLInputElement>(null);
   useEffect(() => name.current?.focus(), [toType]);
   return (
     <dialog ref={dialog} aria-labelledby="work" onClose={onClose}>
-      <h2 id="work">{wish?.title}</h2>
+      <h2 id="work">{wish.title}</h2>
       <div class="says" aria-live="polite">
         {stage.kind === 'predicting' && <p>Asking Pacemaker what this would do …</p>}
         {stage.kind === 'working' && (
