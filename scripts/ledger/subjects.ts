@@ -39,6 +39,7 @@ const sources: Readonly<Record<string, readonly string[]>> = {
   'real/journey': ofApply,
   'real/killed-': [...ofApply, ...ofRollback],
   'real/leave/': ['extras/leave'],
+  'real/look-back': ['extras/web', 'actions/look-back', 'subjects/visitors', 'node/relais/visitors', 'work/status'],
   'real/membership': ['plan'],
   'real/migrations/': [
     'subjects/migrations',
