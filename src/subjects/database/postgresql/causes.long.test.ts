@@ -29,6 +29,8 @@ from relais.clients import postgresql as session
 from relais.postgresql.watch import locks
 session.SOCKET, locks.PATIENCE_S = sys.argv[1] + "/.s.PGSQL.5432", 1
 from relais.postgresql.watch import causes
+from relais.clients import slow_statements
+slow_statements.keep_record = lambda record: None
 def connect(program="shop"):
     opened = session.Session()
     opened.send(f"SET application_name = '{program}'; SET statement_timeout = 0")
@@ -129,6 +131,17 @@ print(json.dumps([holder.pid, alone, found, look()]))`)) as readonly unknown[];
     });
     expect(JSON.stringify(found)).not.toContain('secret');
     expect(after).toEqual({});
+  });
+
+  it('records a lock and the statement that waits for it, without its values', async () => {
+    const record = await run(`begin("LOCK carts")
+wait("UPDATE carts SET id = 4711, card = 'secret'")
+until(lambda: look() and looking.slow.record["statements"])
+print(json.dumps(looking.slow.record))`);
+    expect(record).toMatchObject({
+      locks: [{ table: 'carts', waiting: 1 }],
+      statements: [{ database: 'postgres', text: 'UPDATE carts SET id = ?, card = …', waitsForLock: true }],
+    });
   });
 
   it('names the lock of a row, but no advisory lock, and none of a backup or of relais', async () => {

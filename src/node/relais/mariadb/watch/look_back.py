@@ -2,6 +2,7 @@
 
 import re
 import time
+from contextlib import suppress
 from typing import NoReturn, cast
 
 from relais.clients.mariadb import query_rows
@@ -33,10 +34,14 @@ def keep_recording(server: Server) -> NoReturn:
         # A question costs a process, so an idle server gets none.
         if running <= usual:
             slow.note([], [])
-        elif found := list_sessions():
-            sessions = [session for session, _ in found]
-            usual = 1 + sum(each.command not in ("Sleep", *STATEMENT_COMMANDS) for each in sessions)
-            slow.note(cast(list[Lock], find_locks(sessions)), [describe(*each) for each in found if is_slow(*each)])
+            continue
+        # No process may start while the memory is used up.
+        with suppress(OSError):
+            if found := list_sessions():
+                sessions = [session for session, _ in found]
+                usual = 1 + sum(each.command not in ("Sleep", *STATEMENT_COMMANDS) for each in sessions)
+                statements = [describe(*each) for each in found if is_slow(*each)]
+                slow.note(cast(list[Lock], find_locks(sessions)), statements)
 
 
 def list_sessions() -> list[tuple[Session, str]]:
