@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { recordedConfig, recordingOf, servedBy } from '../../../test/status-of-recording.ts';
 import { recordedHost } from '../../../test/support/recorded-host.ts';
@@ -45,6 +46,28 @@ it('tells that a node is lost as soon as another says so, and does not wait for 
   });
   // Less than it takes until the nodes are looked at unasked.
   expect(performance.now() - beganMs).toBeLessThan(2500);
+  ended.abort();
+  await told.return();
+});
+
+it('waits for a slow node that only a newly started Pacemaker does not know', async () => {
+  const [ended, { hostOf }, healthy] = [new AbortController(), pretendNodes(), recordingOf('healthy')];
+  const newcomer = (healthy['lan-slave'] ?? []).map((entry) => ({
+    ...entry,
+    stdout: entry.stdout?.replaceAll(/(<node name=[^>]*online)="true"/g, '$1="false"'),
+  }));
+  const askOf =
+    (name: string): Host['ask'] =>
+    async (...question) => {
+      if (name === 'lan-master') await setTimeout(600);
+      return await recordedHost(name, name === 'lan-master' ? (healthy[name] ?? []) : newcomer).ask(...question);
+    };
+  const told = followStatus(recordedConfig(), {
+    ...{ cwd: '/', env: {}, signal: ended.signal },
+    startHost: (name) => ({ host: Object.assign(hostOf(name), { ask: askOf(name) }), ready: Promise.resolve() }),
+    askPage: async () => servedBy('lan-master'),
+  });
+  expect((await told.next()).value).toMatchObject({ viewOf: 'lan-master', services: [{ carriers: ['lan-master'] }] });
   ended.abort();
   await told.return();
 });

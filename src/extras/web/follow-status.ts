@@ -9,7 +9,7 @@ import { askNode } from '../../work/status/ask-node.ts';
 import type { ClusterStatus } from '../../work/status/cluster-status.ts';
 import { awaitNews } from '../../work/status/news.ts';
 import { observeStatus } from '../../work/status/observe-status.ts';
-import { type NodeAnswers, viewOf } from '../../work/status/observed.ts';
+import type { NodeAnswers } from '../../work/status/observed.ts';
 
 /** Interval without news: certificates and pages can change without an event in the cluster. */
 const calmMs = 30_000;
@@ -60,9 +60,11 @@ export async function* followStatus(
     givenUp = 0;
     // The nodes answer at different moments, so a moving address can appear on two. Report it only when it stays so.
     const isMoving = holdsTwice(status) && !(shown !== undefined && holdsTwice(shown));
+    // As `relais status` does, confirm RED by a second look.
+    const isDoubtful = status.verdict === 'red' && shown?.verdict !== 'red' && status.viewOf !== undefined;
     const isSame = shown !== undefined && withoutTimes(shown) === withoutTimes(status);
     shown = status;
-    if (isMoving) continue;
+    if (isMoving || isDoubtful) continue;
     yield status;
     const calm = pass(calmMs, 'calm', { signal }).catch(() => {});
     await pass(restMs, undefined, { signal }).catch(() => {});
@@ -174,10 +176,7 @@ const askedNode = (host: Host, config: ClusterConfig, { signal }: ActionEnvironm
 /** Waits for all nodes, except those that the others have lost. */
 const askAll = async (nodes: ReadonlyMap<string, AskedNode>): Promise<ReadonlyMap<string, NodeAnswers>> => {
   const answers = new Map<string, NodeAnswers>();
-  const isLost = (name: string): boolean =>
-    [...answers.values()].some((answer) =>
-      viewOf(answer)?.nodes.some((node) => node.name === name && !node.flags.has('online')),
-    );
+  const isLost = (name: string): boolean => [...answers.values()].some((answer) => hasLost(answer, name));
   const { promise, resolve, reject } = Promise.withResolvers<void>();
   const check = (): void => {
     const missing = [...nodes].filter(([name]) => !answers.has(name));
@@ -191,4 +190,12 @@ const askAll = async (nodes: ReadonlyMap<string, AskedNode>): Promise<ReadonlyMa
   void pass(patienceMs).then(check);
   await promise;
   return new Map([...nodes].map(([name, node]) => [name, answers.get(name) ?? node.goOnWithout()]));
+};
+
+/** A Pacemaker that has just started knows no other node yet, so Corosync must miss it, too. */
+const hasLost = (answer: NodeAnswers, name: string): boolean => {
+  if (answer.kind !== 'reached') return false;
+  const id = answer.members.find((member) => member.name === name)?.nodeid;
+  const isLinked = answer.links.some(({ nodeId, state }) => nodeId === id && state === 'connected');
+  return !isLinked && answer.view?.nodes.some((node) => node.name === name && !node.flags.has('online')) === true;
 };

@@ -128,11 +128,13 @@ const arbiterOf = ({ config, answers }: Observed): ArbiterStatus | undefined => 
 
 const severities = ['error', 'warning', 'note'];
 
-/** Chooses the most reliable view: one with quorum, then the one with most nodes online, then the DC's, then the file's order. */
+/** Chooses the most reliable view: one with quorum, then the one with most nodes online, then one that runs something, then the DC's, then the file's order. */
 const chooseView = ({ config, answers }: Observed): { node: string; view: ClusterView } | undefined => {
   const rank = (node: string, view: ClusterView): number =>
     (view.quorate === 'yes' ? 1000 : 0) +
     view.nodes.filter(({ flags }) => flags.has('online')).length * 10 +
+    // A Pacemaker that has just started has not heard of the resources yet.
+    (view.resources.some(({ active }) => active.length > 0) ? 2 : 0) +
     (view.dc === node ? 1 : 0);
   return config.nodes
     .flatMap(({ name }) => {

@@ -3,9 +3,9 @@ import type { Diagnostic } from '../../../diagnostic/diagnostic.ts';
 import type { ClusterStatus } from '../../../work/status/cluster-status.ts';
 import { splitCommands } from './split-commands.ts';
 
-/** The worst problem is in the headline. These are the others. */
+/** The worst problem is in the headline. These are the others. A GREEN headline has none of the notes. */
 export const OtherFindings = ({ status }: { readonly status: ClusterStatus }) => {
-  const [, ...others] = status.findings;
+  const others = status.findings.slice(status.verdict === 'green' ? 0 : 1);
   if (others.length === 0) return null;
   return (
     <section aria-label="Other problems">

@@ -83,7 +83,7 @@ const Verdict = ({ of: { status }, ageMs }: { readonly of: Live; readonly ageMs:
           problems on this page.
         </p>
       )}
-      {worst !== undefined && work === undefined && <Remedy of={worst} status={status} />}
+      {worst !== undefined && status.verdict !== 'green' && work === undefined && <Remedy of={worst} status={status} />}
     </header>
   );
 };
