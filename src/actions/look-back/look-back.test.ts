@@ -112,14 +112,14 @@ it('finds the last minute of a day and the one after it, next to lines that a po
   expect(read({ exitCode: status ?? 1, stdout, stderr, elapsedMs: 0 })).toEqual([machine(last), visitors(last + 60)]);
 });
 
-it('reads each whole record, whatever stands before it', () => {
+it('reads each whole record, whatever stands before it', async () => {
   const line = JSON.stringify(machine(noon));
   const junk = fc.oneof(
     fc.string(),
     fc.json(),
     fc.nat(line.length - 1).map((length) => line.slice(0, length)),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(junk), (texts) => {
       expect(readRecords(texts.map((text) => `\n${text}\n${line}`).join(''))).toHaveLength(texts.length);
     }),

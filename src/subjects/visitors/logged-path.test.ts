@@ -20,14 +20,14 @@ it.each([
   expect(logged(target)).toBe(expected);
 });
 
-it('logs nothing of a token, and nothing that follows it', () => {
+it('logs nothing of a token, and nothing that follows it', async () => {
   const words = fc.array(fc.constantFrom('/shop', '/a.php', '/v1', '/my-page'), { maxLength: 4 });
   const token = fc.oneof(
     fc.uuid(),
     fc.stringMatching(/^[a-z]{15,40}$/),
     fc.stringMatching(/^[\w-]{0,20}[A-Z][\w-]{0,20}$/),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(words, fc.constantFrom('/', '?', '/?'), token, fc.string(), (before, mark, secret, rest) => {
       expect(logged(`${before.join('') || '/a'}${mark}${secret}/${rest}`).replace(/\/+$/, '')).toBe(
         before.slice(0, 3).join('') || '/a',
