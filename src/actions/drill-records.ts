@@ -5,7 +5,7 @@ import type { ClusterConfig } from '../config/cluster-config.ts';
 import { addressesOf } from '../config/cluster-config.ts';
 import type { DrillResult } from '../work/drill-result.ts';
 import type { ActionEnvironment } from './action-context.ts';
-import { stateFolder } from './state-folder.ts';
+import { stateFolder } from './user-folders.ts';
 
 export interface KeptResult extends DrillResult {
   /** The file with the text report. */

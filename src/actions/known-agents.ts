@@ -2,7 +2,6 @@
 
 import { createHash } from 'node:crypto';
 import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
-import { homedir } from 'node:os';
 import { join } from 'node:path';
 import * as z from 'zod';
 import type { ClusterConfig } from '../config/cluster-config.ts';
@@ -15,6 +14,7 @@ import { type AgentCheckInput, checkAgents } from '../plan/agents/check-agents.t
 import { wantedConfiguration } from '../plan/desired.ts';
 import { expand } from '../subjects/expand.ts';
 import type { ActionEnvironment } from './action-context.ts';
+import { cacheFolder } from './user-folders.ts';
 
 export interface KnownAgents {
   /** The agents in the file that can print metadata. */
@@ -169,9 +169,7 @@ type AgentStore = Readonly<z.output<typeof storeSchema>>;
 
 const emptyStore: AgentStore = { format: 'relais.agents/1', nodes: {}, texts: {} };
 
-/** XDG cache: $XDG_CACHE_HOME/relais/agents. */
-const folderOf = (env: ActionEnvironment['env']): string =>
-  join(env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'relais', 'agents');
+const folderOf = (env: ActionEnvironment['env']): string => cacheFolder('agents', env);
 
 /** Makes a file name that can't point outside the folder. */
 const fileOf = (cluster: string, env: ActionEnvironment['env']): string =>

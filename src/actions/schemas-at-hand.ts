@@ -1,7 +1,6 @@
 /** Finds Pacemaker's schemas on this machine: in the given folder, installed, or copied from a node. */
 import { existsSync } from 'node:fs';
 import { access, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
-import { homedir } from 'node:os';
 import path from 'node:path';
 import { type Diagnostic, note } from '../diagnostic/diagnostic.ts';
 import { schemaFiles } from '../facts/cib.ts';
@@ -11,6 +10,7 @@ import { compareVersions, parsePacemakerVersion, versionText } from '../formats/
 import type { Host } from '../hosts/host.ts';
 import type { Observed } from '../plan/observed.ts';
 import type { ActionEnvironment } from './action-context.ts';
+import { cacheFolder } from './user-folders.ts';
 
 interface SchemasAtHand {
   /** Empty when there are none. */
@@ -61,8 +61,7 @@ const readSchemas = async (folder: string): Promise<SchemaFiles> => {
 };
 
 /** Schemas that were copied from nodes, one folder for each version. */
-const keptSchemas = (env: ActionEnvironment['env']): string =>
-  path.join(env.XDG_CACHE_HOME || path.join(env.HOME || homedir(), '.cache'), 'relais', 'schemas');
+const keptSchemas = (env: ActionEnvironment['env']): string => cacheFolder('schemas', env);
 
 /** Copies the schemas of each version once. Write errors are ignored. @throws HostError when the host is lost */
 export const keepSchemas = async (

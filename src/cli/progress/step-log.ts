@@ -2,7 +2,7 @@
 import { appendFileSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
-import { stateFolder } from '../../actions/state-folder.ts';
+import { stateFolder } from '../../actions/user-folders.ts';
 import type { CliContext, StepLog } from '../cli-context.ts';
 
 const mostLogs = 50;

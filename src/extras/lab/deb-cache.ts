@@ -3,8 +3,8 @@
  * it. The files in it are hard links to one pool.
  */
 import { link, mkdir, readdir, rm, stat } from 'node:fs/promises';
-import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { cacheFolder } from '../../actions/user-folders.ts';
 import type { DebianRelease } from './lab.ts';
 
 /** Folder in which apt looks for downloaded packages. */
@@ -33,15 +33,14 @@ export const closeArchives = async (release: DebianRelease, container: string): 
   await rm(folder, { recursive: true, force: true });
 };
 
-export const removeDebCache = (): Promise<void> => rm(cacheFolder(), { recursive: true, force: true });
+export const removeDebCache = (): Promise<void> => rm(debsFolder(), { recursive: true, force: true });
 
-/** XDG cache: $XDG_CACHE_HOME/relais/debs. */
-const cacheFolder = (): string => join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'relais', 'debs');
+const debsFolder = (): string => cacheFolder('debs', process.env);
 
-const poolOf = (release: DebianRelease): string => join(cacheFolder(), `debian-${release}`, 'pool');
+const poolOf = (release: DebianRelease): string => join(debsFolder(), `debian-${release}`, 'pool');
 
 const archivesOf = (release: DebianRelease, container: string): string =>
-  join(cacheFolder(), `debian-${release}`, 'hosts', container);
+  join(debsFolder(), `debian-${release}`, 'hosts', container);
 
 /** Ignores existing files, because two hosts may have the same package. */
 const linkAll = async (from: string, to: string): Promise<void> => {

@@ -2,17 +2,15 @@
 
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
-import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { stateFolder } from '../../actions/user-folders.ts';
 import type { Lab, LabHost } from './lab.ts';
 import { checkedHostName, checkedLabName, isLabName } from './lab-names.ts';
 import { runTool } from './tool.ts';
 
 const format = 'relais.lab/1';
 
-/** XDG state: $XDG_STATE_HOME/relais/labs. */
-export const labsFolder = (): string =>
-  join(process.env.XDG_STATE_HOME || join(homedir(), '.local', 'state'), 'relais', 'labs');
+export const labsFolder = (): string => stateFolder('labs', process.env);
 
 /** The folder is deleted with its lab, so the name is checked first. @throws LabError lab/bad-name */
 export const labFolder = (name: string): string => join(labsFolder(), checkedLabName(name));
