@@ -13,12 +13,15 @@ export const askDataIn = (name: string, folder: string): Command =>
     folder,
   );
 
-/** A folder that can't be read gives no digest. */
+/** A folder that can't be read gives no digest. One in it may just have been deleted, which -ignore_readdir_race does not excuse. */
 const askFolderIn = (name: string, folder: string): Command =>
   withTimeout(
     script(
       `if grep -qsxF -- "$2" "$1/folders"; then echo volume; elif [ -e "$2/.stfolder" ]; then echo syncthing; else
-files=$([ ! -e "$2" ] || find "$2" -ignore_readdir_race ! -type d -printf '%P %s %Ts\\n') || exit
+files=$([ ! -e "$2" ] || find "$2" ! -type d -printf '/%P %s %Ts\\n' 2>&1) || {
+  errors=$(printf '%s\\n' "$files" | grep '^find: ') || exit
+  ! printf '%s\\n' "$errors" | grep -v ': No such file or directory$' >&2 || exit
+}
 echo "none $(printf %s "$files" | LC_ALL=C sort | sha256sum | cut -c 1-32)$([ ! -e "$3" ] || echo ' twin')"; fi`,
       `${volumesHome}/${name}`,
       folder,
