@@ -23,7 +23,7 @@ const [own, other] = ['7e08d1ee-fe1f-11f1-b0d3-0fa0c8e3d0eb', '86197937-fe29-11f
 const setAside = `perl ${path.join(import.meta.dirname, '../../../set-aside/set-aside.pl')}`;
 
 const modules = Object.entries(packageTexts()).filter(([file]) =>
-  /^relais\/(__|(mariadb|system)\/|(clients|contracts)\/(__|mariadb))/.test(file),
+  /^relais\/(__|(mariadb|system)\/|(clients|contracts)\/(__|mariadb|slow_statements|look_back|postgresql))/.test(file),
 );
 
 let folder: string;
@@ -120,6 +120,7 @@ const makeNode = (name: string, plan: NodePlan): string => {
     ['system/paths', '/run/relais-behind', `${node}/behind`],
     ['system/paths', '/run/relais-tables', `${node}/tables`],
     ['system/paths', '/run/relais-sends-', `${node}/sends-`],
+    ['system/look_back', '/var/lib/relais/look-back', `${node}/look-back`],
     ['mariadb/places', '/var/lib/relais/database', `${node}/memory`],
     ['mariadb/places', '/etc/mysql/mariadb.conf.d/70-relais.cnf', `${node}/conf`],
     ['mariadb/cluster', '/etc/relais/database/mariadb.json', `${node}/settings`],
