@@ -68,6 +68,15 @@ def run(
     return done.text
 
 
+def find(*words: Word) -> bytes:
+    """find(1) in folders that are in use. Its -ignore_readdir_race does not excuse a folder that was just deleted."""
+    done = attempt("env", "LC_ALL=C", "find", *words)
+    errors = [line for line in done.error.splitlines() if not line.endswith(": No such file or directory")]
+    if done.code != 0 and (errors or not done.error):
+        raise Failed("\n".join(errors)[-1000:] or f"find ended with {done.code}")
+    return done.stdout
+
+
 def succeeds(*words: Word, stdin: str | bytes = b"", limit_s: float | None = None, options: Options = USUAL) -> bool:
     try:
         return attempt(*words, stdin=stdin, limit_s=limit_s, options=options).code == 0

@@ -12,7 +12,7 @@ from relais.compose.container import Container
 from relais.compose.images import first_words
 from relais.compose.stack import Stack, has_containers, list_stacks
 from relais.contracts.stack_definition import Account, ContainerDefinition, StackDefinition
-from relais.system.process import Failed, run
+from relais.system.process import Failed, find, run
 
 
 def check_next(service: str) -> tuple[Stack, Stack]:
@@ -55,7 +55,7 @@ def check_owners(old: Stack, new: Stack) -> None:
     is_kept = new.facts.get("keepsOwners") or "volumeNumber" in new.facts
     if not old.facts.get("keepsOwners") or is_kept or owner is None or not os.path.isdir(top):
         return
-    if other := run("find", top, "-ignore_readdir_race", "!", "-uid", str(owner), "-print", "-quit").strip():
+    if other := find(top, "!", "-uid", str(owner), "-print", "-quit").decode(errors="replace").strip():
         writer = next((each.name for each in new.containers.values() if each.facts.get("writes")), "SERVICE")
         raise Failed(
             f"{other} does not belong to {owner}, and the new version copies only the files of that user. "

@@ -13,7 +13,7 @@ from relais.offsite.programs import Refused
 from relais.offsite.site_restore.mirror import JOURNALS, is_sqlite
 from relais.offsite.site_restore.site import Site
 from relais.system.files import read_json
-from relais.system.process import run
+from relais.system.process import find, run
 
 USERS = "/etc/relais/site-users.json"
 
@@ -63,7 +63,7 @@ def find_version(site: Site, copy: str) -> str:
 
 
 def size_of(folders: list[str]) -> int:
-    printed = run("find", *folders, "-ignore_readdir_race", "-printf", "%k\n") if folders else ""
+    printed = find(*folders, "-printf", "%k\n").decode() if folders else ""
     return 1024 * sum(map(int, printed.split()))
 
 

@@ -18,7 +18,7 @@ from contextlib import suppress
 from relais.contracts.volume import BoundFolder
 from relais.system.files import read_text, remove, sync_path, write_file
 from relais.system.patterns import matcher, patterns_in
-from relais.system.process import attempt, run
+from relais.system.process import find, run
 from relais.volume import syncthing
 from relais.volume.bound import mounts, owners
 from relais.volume.places import Volume
@@ -98,12 +98,10 @@ def save_changes(volume: Volume, folder: BoundFolder, plain: str, source: str) -
         os.makedirs(first + folder["path"], exist_ok=True)
         shutil.move(f"{plain}/{name}", f"{first}{folder['path']}/{name}")
     newer = [] if is_first else ["-cnewer", stamp]
-    found = attempt("find", plain, "-ignore_readdir_race", "!", "-type", "d", *newer, "-printf", "%P\\0")
-    if found.code != 0:
-        raise OSError(found.error)
+    found = find(plain, "!", "-type", "d", *newer, "-printf", "%P\\0")
     patterns = patterns_in("", [*folder["except"], *LEFT_OUT])
     is_excepted = matcher([*patterns, *(f"{each}/**" for each in patterns)])
-    paths = [each for each in map(os.fsdecode, found.stdout.split(b"\0")[:-1]) if not is_excepted(f"/{each}")]
+    paths = [each for each in map(os.fsdecode, found.split(b"\0")[:-1]) if not is_excepted(f"/{each}")]
     changed = [each for each in paths if describe(f"{plain}/{each}") not in (None, describe(f"{source}/{each}"))]
     later = f"{volume.home}/changed-on-spare"
     if changed:
