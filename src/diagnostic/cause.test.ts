@@ -38,9 +38,9 @@ test('of another program, it is the end of its errors, or else of its output', (
   expect(causeOf({ stdout: 'refused\n', stderr: '\n' })).toBe('refused');
 });
 
-test('it fits on a screen, and has only lines of the output', () => {
+test('it fits on a screen, and has only lines of the output', async () => {
   const line = fc.oneof(fc.constantFrom(...ofApt.split('\n')), fc.string());
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(line, { maxLength: 200, size: 'max' }), (lines) => {
       const found = causeIn(lines.join('\n')).split('\n');
       expect(found.length).toBeLessThanOrEqual(17);
