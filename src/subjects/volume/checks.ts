@@ -1,6 +1,7 @@
 /** Refuses a node that can't have a mirrored volume, and a change of the file that would leave a stack's data behind. */
 import { type Check, linkWith } from '../../checks/check.ts';
 import { script, withTimeout } from '../../command/command.ts';
+import { programText } from '../../command/program-text.ts';
 import { howToAccept } from '../../config/accept.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { volumesOf, whyNoMirror, writtenFoldersOf } from '../../config/mirrored-folders.ts';
@@ -11,40 +12,7 @@ import { stacksOf } from '../compose/compose.ts';
 import { judgeFolderOfRoot } from './folders-of-root.ts';
 import { volumesHome } from './names.ts';
 
-/** Two lines for the node, then some for each volume. That of a service has its folders after its name: `web:bound /var/www/uploads`. `used` has the bytes and the number of files that a new volume gets. */
-const look = `home=$1; shift
-[ -d "$home" ] && disk=$home || disk=/var/lib
-modprobe --dry-run --quiet drbd 2>/dev/null && echo drbd
-echo "free $(df -B1 --output=avail "$disk" | tail -n 1)"
-for each in "$home"/*; do
-  name=\${each##*/}
-  [ -s "$each/folders" ] || continue
-  if mountpoint -q "/srv/volumes/$name"; then echo "serves $name"; else echo "copies $name"; fi
-  echo "peer $name $(sed -n 's/^  "peer": "\\(.*\\)",$/\\1/p' "/etc/relais/volumes/$name.json" 2>/dev/null)"
-done
-total() { unit=$1; shift; for one; do [ ! -d "$one" ] || grep -qsxF "$one" "$home/$name/folders" || du -s "$unit" "$one"; done | awk '{ sum += $1 } END { printf "%.0f", sum }'; }
-for each; do
-  case $each in *:bound\\ *)
-    name=\${each%%:*}
-    [ ! -e "$home/$name/data.img" ] || echo "image $name $(stat -c %s "$home/$name/data.img")"
-    echo "used $name $(total -B1 \${each#* }) $(total --inodes \${each#* })"
-    [ ! -s "$home/$name/folders" ] || echo "volume $name"
-    for one in \${each#* }; do
-      if grep -qsxF "$one" "$home/$name/folders"; then echo "bound $one"
-      elif [ "$(stat -c %u "$one" 2>/dev/null)" = 0 ] && ls -A "$one" | grep -qvx lost+found; then echo "root $one"; fi
-    done
-    continue ;;
-  esac
-  name=\${each%:*} folder=/srv/volumes/\${each%:*}
-  if grep -qs '"isInUse": true' "$home/$name/copy.json"; then echo "volume $name"; continue
-  elif [ -e "$folder/.stfolder" ]; then echo "copied $name"
-  elif [ -n "$(ls -A "$folder" 2>/dev/null)" ]; then echo "files $name"
-  fi
-  [ "$each" = "$name:mirrored" ] || continue
-  [ ! -e "$home/$name/data.img" ] || echo "image $name $(stat -c %s "$home/$name/data.img")"
-  [ ! -d "$folder" ] || echo "used $name $(du -sB1 "$folder" | cut -f 1) $(du -s --inodes "$folder" | cut -f 1)"
-done
-echo end`;
+const look = programText(import.meta.url, './look.sh');
 
 export const volumesFit: Check = {
   id: 'volumes',

@@ -145,7 +145,7 @@ checks.has_files, stack.glob.glob = given["filled"].__contains__, lambda _: ["/o
         'check_owners(Stack("web"), Stack("web", is_trial=True))',
         found,
         `stack.read_json = lambda file, _: {"owner": 33, "keepsOwners": "next" not in file, "containers": [{"name": "app", "writes": True}]}
-checks.run, os.path.isdir = lambda *_: given, lambda _: True`,
+checks.find, os.path.isdir = lambda *_: given.encode(), lambda _: True`,
       );
     expect(await check('/srv/volumes/web/key')).toContain('writes-as: { app: any }');
     expect(await check('')).toBeNull();

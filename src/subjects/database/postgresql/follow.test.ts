@@ -97,7 +97,9 @@ const leavesAt = (options: object, seconds = 100): Promise<unknown> =>
 options, seconds = given
 started, now, written = [], 0, None
 run = tempfile.mkdtemp(dir=sys.argv[1])
-database.APPLY_LOCK, database.server_state = f"{run}/relais/lock", lambda server: f"{run}/relais-{server}"
+from relais.system import locks
+database.start_failed_services = lambda: None
+locks.APPLY_LOCK, database.server_state = f"{run}/relais/lock", lambda server: f"{run}/relais-{server}"
 def write(name, text):
     os.makedirs(os.path.dirname(f"{run}/{name}"), exist_ok=True)
     with open(f"{run}/{name}", "w") as file: file.write(text)
