@@ -2,6 +2,7 @@
 import type { Certificate } from './look/certificates.ts';
 import type { WebSite } from './look/web.ts';
 import type { RunningServer } from './server.ts';
+import { splitSite, withRedirect } from './split-sites.ts';
 
 export interface MovedSite {
   readonly name: string;
@@ -37,7 +38,7 @@ export const movedSites = (server: RunningServer, service: string): MovedSites |
     .split('.')[0]
     ?.toLowerCase()
     .replaceAll(/[^a-z\d-]/g, '-')}.internal`;
-  const sites = grouped(found).map((group, at): MovedSite => {
+  const sites = grouped(found.flatMap(splitSite)).map((group, at): MovedSite => {
     const [name = at === 0 ? fallback : `site-${at + 1}.internal`, ...aliases] = new Set(
       group.flatMap(({ names }) => names).filter(isName),
     );
@@ -48,7 +49,7 @@ export const movedSites = (server: RunningServer, service: string): MovedSites |
       name,
       aliases: [...aliases, ...new Set(wildcards)],
       files: group.map(({ file }) => file),
-      conf: texts.map((text) => `${text.trimEnd()}\n`).join('\n'),
+      conf: withRedirect(kind, name, texts.map((text) => `${text.trimEnd()}\n`).join('\n')),
     };
   });
   return { server: kind, sites, tls };

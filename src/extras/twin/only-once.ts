@@ -125,16 +125,17 @@ const sites = ({ web }: RunningServer): readonly Diagnostic[] =>
         ];
   });
 
-const receivedMail = ({ mail, sockets }: RunningServer): readonly Diagnostic[] => {
+const receivedMail = ({ mail }: RunningServer): readonly Diagnostic[] => {
   const bytes = mail.mailboxes.reduce((sum, each) => sum + each.bytes, 0);
-  const isOpen = sockets.some(({ port, address }) => port === 25 && !/^(127\.|::1$)/.test(address));
-  return bytes === 0 && !(isOpen && mail.servers.some(({ name }) => name === 'dovecot'))
+  const hasImap = mail.servers.some(({ name, isRunning }) => name === 'dovecot' && isRunning);
+  return bytes === 0 && !hasImap
     ? []
     : [
         warning('twin/mailboxes', {
-          message: `Mail that arrives stays on the machine that received it (${sizeText(bytes)} in ${mail.mailboxes.length} mailboxes).`,
-          remedy:
-            'Let another server receive mail, or forward it: a line such as “root: you@example.org” in /etc/aliases.',
+          message: `Mail that arrives stays on the machine that received it (${hasImap ? 'so do the folders of Dovecot' : `${sizeText(bytes)} in ${mail.mailboxes.length} mailboxes`}).`,
+          remedy: hasImap
+            ? 'Add the folders with mailboxes under sync: in relais.yaml. To see where they are: doveconf -n'
+            : 'Let another server receive mail, or forward it: a line such as “root: you@example.org” in /etc/aliases.',
         }),
       ];
 };

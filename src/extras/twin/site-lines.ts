@@ -32,7 +32,7 @@ export const siteLines = (
         : []),
       ...(site === sites[0] && sites.length > 1 ? [`          ${defaultSiteLine}`] : []),
       ...(site.aliases.length === 0 ? [] : [`          aliases: [${site.aliases.map(plain).join(', ')}]`]),
-      ...replacesLines(site),
+      ...replacesLines(site.files.filter((file) => sites.find(({ files }) => files.includes(file)) === site)),
       ...stacks.filter((each) => each.site === site.name).flatMap(stackLines),
     ]),
   ];
@@ -46,7 +46,7 @@ const stackLines = ({ name, project, port, folder, lines }: FetchedStack): reado
 ];
 
 /** relais disables Debian's default site of nginx in any case. */
-const replacesLines = ({ files }: MovedSite): readonly string[] => {
+const replacesLines = (files: readonly string[]): readonly string[] => {
   const replaced = files.filter((file) => file !== '/etc/nginx/sites-enabled/default');
   return replaced.length === 0
     ? []

@@ -3,11 +3,11 @@ import type { ServiceConfig } from '../../config/cluster-config.ts';
 import { portsOf, serverOf } from '../../config/servers.ts';
 import { isWildcard } from '../../config/site-names.ts';
 import { type Diagnostic, note, type Place, warning } from '../../diagnostic/diagnostic.ts';
+import { blocksNamed, readBlocks } from '../../formats/nginx-blocks.ts';
 import { namesOfHost, namingDirectives } from '../../formats/virtual-hosts.ts';
 import { joinNames } from '../../plan/impact/impact.ts';
 import type { DumpedHost } from '../service-kind.ts';
 import { linesOf } from './binding.ts';
-import { blocksNamed, readBlocks } from './nginx/blocks.ts';
 
 type ReadText = (file: string) => string;
 

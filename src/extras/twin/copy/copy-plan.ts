@@ -23,7 +23,7 @@ export interface CopyPlan {
   readonly odd: readonly string[];
   /** Links that enable sites and modules. */
   readonly switches: readonly string[];
-  /** Units that start at boot. */
+  /** Units that start at boot. Those of packages begin with `?`: settle.sh. */
   readonly units: readonly string[];
   /** Files with cron jobs of people. */
   readonly jobFiles: readonly string[];
@@ -66,7 +66,10 @@ export const copyPlan = (running: RunningServer, second: RunningServer, service:
       ...ofRelais,
     ].filter(isPlain),
     switches: server.configuration.links.map(({ file }) => file).filter(isSwitch),
-    units: server.units.added.flatMap(({ name, isEnabled }) => (isEnabled ? [name] : [])),
+    units: [
+      ...server.units.added.flatMap(({ name, isEnabled }) => (isEnabled ? [name] : [])),
+      ...unitsOfPackages(server),
+    ],
     jobFiles,
     timedServices: timedServices(server),
     sites,
@@ -91,6 +94,13 @@ export const withoutNetwork = (server: RunningServer): RunningServer => {
 const placeAndTime = ['/etc/locale.gen', '/etc/localtime', '/etc/timezone'];
 
 const ofRelais = ['/srv/relais', '/usr/local/lib/relais', guardFile];
+
+/** Some packages leave it to the admin to enable theirs. */
+const unitsOfPackages = ({ configuration, units }: RunningServer): readonly string[] =>
+  configuration.links.flatMap(({ file }) => {
+    const [, name] = /^\/etc\/systemd\/system\/[^/]+\.target\.wants\/([\w:.@-]+\.(?:service|socket))$/.exec(file) ?? [];
+    return name === undefined || units.added.some((each) => each.name === name) ? [] : `?${name}`;
+  });
 
 /** Without those that also run all the time. */
 export const timedServices = ({ units: { added } }: RunningServer): readonly string[] => {

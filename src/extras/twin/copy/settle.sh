@@ -1,6 +1,6 @@
 # After a copy. $1 is this machine's name, or empty for a member of the cluster, whose mail server has its name.
 # $2 is "off" if another machine's certbot renews the certificates. $3 is mail.sh, $4 is start-programs.sh,
-# and the others are the units that it starts later.
+# and the others are the units that it starts later. One after a ? counts only if its package has left it disabled.
 name=$1 certbot=$2 mail=$3 program=$4
 shift 4
 # Whatever is written here from now on is this machine's own.
@@ -20,19 +20,33 @@ systemctl daemon-reload
   systemctl disable --quiet --now certbot.timer 2>/dev/null
 sh -c "$mail" relais "$name" || exit
 [ ! -f /etc/aliases ] || ! command -v newaliases >/dev/null || newaliases
+# An apply starts web servers and databases, and each machine has its own network.
+came_with_copy() {
+  case $1 in
+    postfix* | apache2.* | nginx.* | haproxy.* | lighttpd.* | caddy.* | mariadb* | mysql* | postgresql* | \
+      dbus* | systemd-* | [Nn]etwork* | nftables.* | netfilter* | ufw.* | firewalld.* | wg-quick* | openvpn*)
+      return 1 ;;
+  esac
+  package=$(dpkg-query --search "*/systemd/system/$(echo "$1" | sed 's/@.*\./@./')" 2>/dev/null | sed 's/[:,].*//; q')
+  [ -n "$package" ] && ! grep -qxF -- "$package" /var/lib/before-copy/packages
+}
+for unit; do
+  shift
+  case $unit in \?*)
+    unit=${unit#?}
+    [ "$(systemctl is-enabled "$unit" 2>/dev/null)" = disabled ] && came_with_copy "$unit" || continue ;;
+  esac
+  set -- "$@" "$unit"
+done
 # Services that came with the copied packages have started without their configuration.
-# An apply starts web servers and databases. Others may fail until their database is here, so they start later, too.
+# They may fail until their database is here, so they start later, too.
 if [ ! -e /var/lib/pacemaker/cib/cib.xml ]; then
   started=$(systemctl list-units --type=service --state=running,failed,activating --plain --no-legend)
   for service in $(echo "$started" | cut -d ' ' -f 1); do
     case $service in
       php*-fpm.service) systemctl restart "$service" ;;
-      postfix* | apache2.* | nginx.* | haproxy.* | lighttpd.* | caddy.* | mariadb* | mysql* | postgresql* | \
-        dbus* | systemd-* | [Nn]etwork*) ;;
       *)
-        package=$(dpkg-query --search "*/systemd/system/$(echo "$service" | sed 's/@.*/@.service/')" 2>/dev/null |
-          sed 's/[:,].*//; q')
-        if [ -z "$package" ] || grep -qxF -- "$package" /var/lib/before-copy/packages; then continue; fi
+        came_with_copy "$service" || continue
         systemctl restart "$service" 2>/dev/null
         [ "$(systemctl is-enabled "$service")" != enabled ] || set -- "$@" "$service"
         ;;

@@ -19,13 +19,15 @@ const put = (name: string, text: string): void => {
 const running = ['php8.4-fpm', 'memcached', 'nginx', 'ssh', 'relais-own', 'dbus'];
 
 /** @returns what systemctl was asked to start again */
-const settle = (name = 'second', certbot = 'off'): readonly string[] => {
+const settle = (name = 'second', certbot = 'off', ...units: readonly string[]): readonly string[] => {
   put(
     'bin/systemctl',
     `#!/bin/sh
 case "$*" in
   list-units*) printf '%s.service loaded active running\\n' ${running.join(' ')} ;;
   list-unit-files*) echo 'php8.4-fpm.service enabled enabled' ;;
+  'is-enabled memcached.service') echo static ;;
+  is-enabled*) echo disabled ;;
   disable*) echo "$*" >>${root}/changed ;;
   restart* | reload-or-restart*) echo "$*" >>${root}/asked ;;
 esac
@@ -44,11 +46,11 @@ esac
   put('var/lib/before-copy/packages', 'openssh-server\n');
   put('asked', '');
   const textOf = (file: string): string =>
-    readFileSync(new URL(file, import.meta.url), 'utf8').replaceAll(/(?<=[\s"])\/(?=(etc|var|usr)\/)/g, `${root}/`);
+    readFileSync(new URL(file, import.meta.url), 'utf8').replaceAll(/(?<=[\s"=])\/(?=(etc|var|usr)\/)/g, `${root}/`);
   const env = { PATH: `${root}/bin:${process.env.PATH ?? ''}` };
   const { status, stderr } = spawnSync(
     'sh',
-    ['-c', textOf('./settle.sh'), 'sh', name, certbot, textOf('./mail.sh'), 'true'],
+    ['-c', textOf('./settle.sh'), 'sh', name, certbot, textOf('./mail.sh'), 'true', ...units],
     { encoding: 'utf8', env },
   );
   expect([status, stderr]).toEqual([0, '']);
@@ -57,6 +59,14 @@ esac
 
 it('starts what came with the copied packages again, since it has no configuration yet', () => {
   expect(settle()).toEqual(['restart php8.4-fpm.service', 'restart memcached.service']);
+});
+
+it('starts the unit of a copied package that only the original has enabled', () => {
+  put('etc/systemd/system/other', '');
+  settle('second', 'off', 'own.service', '?radicale.service', '?memcached.service', '?ssh.service', '?nginx.service');
+  expect(readFileSync(path.join(root, 'usr/local/lib/relais/start-programs.units'), 'utf8')).toBe(
+    'own.service\nradicale.service\n',
+  );
 });
 
 it('starts PHP for a new pool alone, where the machine is in a cluster', () => {

@@ -1,7 +1,7 @@
 /** Reads what `nginx -T` prints: each file of the configuration once, behind a line with its path. */
 import { posix } from 'node:path';
+import { blocksNamed, readBlocks, type Statement } from '../../../formats/nginx-blocks.ts';
 import type { ConfigurationDump } from '../../service-kind.ts';
-import { blocksNamed, readBlocks, type Statement } from './blocks.ts';
 
 export const dump: ConfigurationDump = {
   command: 'nginx -qT',

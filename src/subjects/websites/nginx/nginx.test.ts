@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { readConfig } from '../../../config/read-config.ts';
+import { blocksNamed, readBlocks } from '../../../formats/nginx-blocks.ts';
 import { desiredState } from '../../../plan/desired.ts';
 import { withoutContent } from '../../service-kind.ts';
-import { blocksNamed, readBlocks } from './blocks.ts';
 
 const configurationOf = (site: string): string => {
   const text = `cluster: c

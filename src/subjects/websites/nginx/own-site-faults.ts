@@ -1,6 +1,7 @@
 /** Finds mistakes in the admin's own nginx configuration of a site that nginx -t reports late, or not at all. */
+
+import { type Block, blocksNamed, isBlock, readBlocks, type Statement } from '../../../formats/nginx-blocks.ts';
 import type { OwnSite, OwnSiteFault } from '../../service-kind.ts';
-import { type Block, blocksNamed, isBlock, readBlocks, type Statement } from './blocks.ts';
 
 export const ownSiteFaults = (text: string, site: OwnSite): readonly OwnSiteFault[] => {
   const statements = readBlocks(text);

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { readBlocks } from './blocks.ts';
+import { readBlocks } from '../../../formats/nginx-blocks.ts';
 import { asBrought, ownSiteConf as ofSite } from './own-site.ts';
 
 const ownSiteConf = (text: string): string => ofSite(text, { serverName: 'a.test' });

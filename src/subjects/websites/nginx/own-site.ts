@@ -2,10 +2,10 @@
 
 import { phpQueueOf, phpSocketOf, sharedSockets } from '../../../config/site-accounts.ts';
 import type { SiteConfig } from '../../../config/site-config.ts';
+import { type Block, blocksNamed, isBlock, readBlocks, type Statement } from '../../../formats/nginx-blocks.ts';
 import { type Mark, nginxBehind } from '../../current/marks.ts';
 import type { Form } from '../../plain-server.ts';
 import { type Limited, nginxCount, nginxLimit } from '../../visitors/servers.ts';
-import { type Block, blocksNamed, isBlock, readBlocks, type Statement } from './blocks.ts';
 
 /** Every server block reads this file first. */
 export const serverFile = (form: Form): string => `/etc/nginx/${form}/server.conf`;

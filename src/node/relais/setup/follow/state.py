@@ -2,7 +2,7 @@
 
 /PATH               a setting, a file of a small program, or the ssh keys of an account: its mark
 package:NAME        `chosen`, `module` or `automatic`
-unit:NAME           the admin's own unit is enabled
+unit:NAME           the admin's own unit is enabled, or an application that its package had left disabled
 group:NAME, account:NAME, member:ACCOUNT:GROUP, password:ACCOUNT
 """
 
@@ -95,8 +95,10 @@ class Look:
             if not re.fullmatch(self.settings["ownPackages"], name) and name not in origin["machine"]:
                 is_module = re.match(self.settings["modules"], name)
                 values[f"package:{name}"] = "chosen" if name in chosen else "module" if is_module else "automatic"
-        for name in {os.path.basename(path) for path in matching(f"{UNITS}/*.wants/*")}:
-            if f"{UNITS}/{name}" in values and is_plain(f"{UNITS}/{name}"):
+        for link in matching(f"{UNITS}/*.wants/*"):
+            name = os.path.basename(link)
+            is_own = f"{UNITS}/{name}" in values and is_plain(f"{UNITS}/{name}")
+            if is_own or (is_enabled_by_hand(link) and not re.fullmatch(self.settings["heldUnits"], name[:-8])):
                 values[f"unit:{name}"] = "enabled"
         numbers = {f"group:{name}": number for number, (name, _) in self.groups.items()}
         numbers.update({f"account:{each.name}": each.number for each in self.accounts})
@@ -113,6 +115,14 @@ class Look:
         for group_name, members in self.groups.values():
             yield f"group:{group_name}", "exists"
             yield from ((f"member:{each}:{group_name}", "yes") for each in members if each in names)
+
+
+def is_enabled_by_hand(link: str) -> bool:
+    """deb-systemd-helper(1p) notes its own links. What runs as root may belong to the machine, such as a firewall."""
+    if not link.endswith(".service") or exists(link.replace(UNITS, "/var/lib/systemd/deb-systemd-helper-enabled")):
+        return False
+    unit = re.sub(r"@.*", "@.service", os.path.basename(link))
+    return re.search(r"(?m)^(Dynamic)?User=(?!root$)", text_of(f"/lib/systemd/system/{unit}")) is not None
 
 
 def read_rows(path: str) -> list[list[str]]:
