@@ -40,8 +40,8 @@ export const compareMachines = async ({ first, second }: Machines, signal: Abort
   // On a slow server, time is up before the last ones.
   const asked = answers.size === 0 ? pages : pages.slice(0, Math.max(...answers.keys()) + 1);
   let different = findDifferent(asked, answers, await ask(second, asked, 'quickly'));
-  // Somebody may have written something between the two requests, and a copy takes some seconds.
-  for (let turn = 0; turn < 10 && different.length > 0 && different.length <= 20; turn += 1) {
+  // Somebody may have written something between the two requests, and the spare's copy of a volume is a minute old.
+  for (let turn = 0; turn < 30 && different.length > 0 && different.length <= 20; turn += 1) {
     await new Promise((resolve) => setTimeout(resolve, 3000));
     const urls = new Set(different.map(({ url }) => url));
     const some = pages.filter(({ url }) => urls.has(url));
