@@ -64,11 +64,11 @@ const withoutBoot = (journal: readonly JournalEvent[], timers: readonly JournalE
   return [...journal, ...timers.filter(({ atMs }) => boots.every((boot) => Math.abs(atMs - boot.atMs) > 10_000))];
 };
 
-/** The work of relais's units, such as a backup or a job. */
+/** The work of relais's units, such as a backup or a job. That of a connection, as for git, has its client's address in its name. */
 const readTimers = (by: string, text: string): readonly JournalEvent[] =>
   [
     ...text.matchAll(
-      /^(\d{1,11}\.\d+) \S+ systemd\[1\]: (Starting|Started|Finished|Failed to start) (relais-[\w@.\\:-]+)\.service\b/gm,
+      /^(\d{1,11}\.\d+) \S+ systemd\[1\]: (Starting|Started|Finished|Failed to start) (?!\S+@\d+-)(relais-[\w@.\\:-]+)\.service\b/gm,
     ),
   ].map(([, seconds, word = '', unit]) => {
     const says = `${unit} on ${by}`;
