@@ -22,7 +22,7 @@ interface Ended {
 const run = (...argv: [string, ...string[]]): Promise<Ended> =>
   new Promise((resolve) => {
     const [first, ...words] = argv;
-    const env = { PATH: process.env.PATH, HOME: cwd, XDG_STATE_HOME: cwd };
+    const env = { PATH: process.env.PATH, HOME: cwd, XDG_STATE_HOME: cwd, NODE_DISABLE_COMPILE_CACHE: '1' };
     const child = spawn(first, words, { cwd, env, stdio: ['ignore', 'pipe', 'pipe'] });
     let out = '';
     let err = '';
