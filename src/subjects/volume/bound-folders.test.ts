@@ -107,9 +107,9 @@ describe('an apply', () => {
   });
 
   describe('with a folder of root', () => {
-    const withRoot = (digest: string, isFilled: boolean) => {
+    const withRoot = (digest: string, isFilled: boolean, user = 'root') => {
       const node = nodeWith(`none ${digest}`);
-      const seen = { folders: new Map([[uploads, { kind: 'folder', user: 'root', isFilled }]]) };
+      const seen = { folders: new Map([[uploads, { kind: 'folder', user, isFilled }]]) };
       return { elements: new Map<string, object>([...node.elements, ['bound-folders', { seen }]]) };
     };
 
@@ -121,6 +121,11 @@ describe('an apply', () => {
     ])('and %s begins without Syncthing for it', (_, nodes, prefer) => {
       const first = firstRound(configOf(), observe(...nodes)) ?? configOf();
       expect([placesOf(first), first.services[0]?.prefer]).toEqual([{ volume: [], syncthing: [live] }, prefer]);
+    });
+
+    it('that has another owner on the other node is checked as any other', () => {
+      const first = firstRound(configOf(), observe(withRoot('a', true), withRoot('b', true, 'www-data')));
+      expect(first && placesOf(first)).toEqual({ volume: [], syncthing: [uploads, live] });
     });
 
     it.each([

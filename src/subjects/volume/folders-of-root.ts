@@ -8,12 +8,16 @@ import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import type { Observed } from '../../plan/observed.ts';
 import { foldersSeenIn } from '../uploads/copied-folders-kind.ts';
 
-/** The nodes on which it belongs to root, and has files. */
-export const nodesWithRootFiles = (path: string, observed: Observed): readonly string[] =>
-  [...observed].flatMap(([node, { elements }]) => {
-    const folder = foldersSeenIn(elements.get('bound-folders'))?.folders.get(path);
-    return folder?.user === 'root' && folder.isFilled ? node : [];
+/** The nodes on which it has files. None if it should have another owner, which a check reports before the first round. */
+export const nodesWithRootFiles = (path: string, observed: Observed): readonly string[] => {
+  const filled = [...observed].flatMap(([node, { elements }]) => {
+    const element = elements.get('bound-folders');
+    const folder = foldersSeenIn(element)?.folders.get(path);
+    const wanted = element?.kind === 'bound-folders' ? element.folders.find((each) => each.path === path) : undefined;
+    return folder?.isFilled ? { node, isOfRoot: folder.user === 'root' && wanted?.siteUser === undefined } : [];
   });
+  return filled.every(({ isOfRoot }) => isOfRoot) ? filled.map(({ node }) => node) : [];
+};
 
 /** For the first round of a new cluster: a service starts where its files are, unless both nodes have different ones. */
 export const withFirstNodes = (config: ClusterConfig, observed: Observed): ClusterConfig => {
