@@ -132,7 +132,9 @@ const receivedMail = ({ mail }: RunningServer): readonly Diagnostic[] => {
     ? []
     : [
         warning('twin/mailboxes', {
-          message: `Mail that arrives stays on the machine that received it (${hasImap ? 'so do the folders of Dovecot' : `${sizeText(bytes)} in ${mail.mailboxes.length} mailboxes`}).`,
+          message: hasImap
+            ? 'The mailboxes of Dovecot are not replicated, so they are missing after a failover.'
+            : `Mail that arrives stays on the machine that received it (${sizeText(bytes)} in ${mail.mailboxes.length} mailboxes).`,
           remedy: hasImap
             ? 'Add the folders with mailboxes under sync: in relais.yaml. To see where they are: doveconf -n'
             : 'Let another server receive mail, or forward it: a line such as “root: you@example.org” in /etc/aliases.',

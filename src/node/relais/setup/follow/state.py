@@ -122,7 +122,7 @@ def is_enabled_by_hand(link: str) -> bool:
     if not link.endswith(".service") or exists(link.replace(UNITS, "/var/lib/systemd/deb-systemd-helper-enabled")):
         return False
     unit = re.sub(r"@.*", "@.service", os.path.basename(link))
-    return re.search(r"(?m)^(Dynamic)?User=(?!root$)", text_of(f"/lib/systemd/system/{unit}")) is not None
+    return bool(re.search(r"(?m)^(User=(?!root$).|DynamicUser=(yes|true))", text_of(f"/lib/systemd/system/{unit}")))
 
 
 def read_rows(path: str) -> list[list[str]]:
