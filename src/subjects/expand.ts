@@ -7,17 +7,21 @@ import { inventoryOf, serversFirst, subjects } from './subject-list.ts';
 
 /** @param content not needed for IDs, packages and constraints. */
 export const expand = (config: ClusterConfig, content: ControllerContent = withoutContent): Expansion => ({
-  packages: [...new Set([...serversFirst.flatMap(({ packages }) => packages?.(config) ?? []), 'python3'])],
+  packages: packagesOf(config),
   resources: serversFirst.flatMap(({ resources }) => resources?.(config) ?? []),
   constraints: subjects.flatMap(({ constraints }) => constraints?.(config) ?? []),
   alerts: subjects.flatMap(({ alerts }) => alerts?.(config) ?? []),
   elements: elementsOf(config, content),
 });
 
+const packagesOf = (config: ClusterConfig): readonly string[] => [
+  ...new Set([...serversFirst.flatMap(({ packages }) => packages?.(config) ?? []), 'python3']),
+];
+
 const elementsOf = (config: ClusterConfig, content: ControllerContent): Expansion['elements'] => {
-  const inventory = inventoryOf(config);
+  const [inventory, packages] = [inventoryOf(config), packagesOf(config)];
   return config.nodes.flatMap((node) => [
     ...agentFiles(config, node),
-    ...subjects.flatMap(({ elements }) => elements?.(config, node, content, inventory) ?? []),
+    ...subjects.flatMap(({ elements }) => elements?.(config, node, content, inventory, packages) ?? []),
   ]);
 };

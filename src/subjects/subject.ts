@@ -36,12 +36,13 @@ export interface Installation {
   readonly risks?: (config: ClusterConfig, wanted: Configuration) => readonly Risk[];
   /** Debian packages, on every node. */
   readonly packages?: (config: ClusterConfig) => readonly string[];
-  /** Everything that one node must have, except packages. @param inventory of all subjects */
+  /** Everything that one node must have, except packages. @param inventory of all subjects, as `packages` */
   readonly elements?: (
     config: ClusterConfig,
     node: NodeConfig,
     content: ControllerContent,
     inventory: Inventory,
+    packages: readonly string[],
   ) => readonly Element[];
   /** Kinds of elements that only this subject has. */
   readonly kinds?: readonly SomeKind[];

@@ -4,7 +4,8 @@ import path from 'node:path';
 import { expect } from 'vitest';
 import { askSite, doDuring, form, type Office, type Task } from '../support/staff.ts';
 import { quickenStore } from './events/quick-store.ts';
-import type { Scene } from './scene.ts';
+import { lookUntil } from './look-until.ts';
+import { limitMs, type Scene } from './scene.ts';
 import type { Site } from './site.ts';
 import { type StoryEvent, tell } from './story.ts';
 
@@ -63,11 +64,13 @@ const at = (ip: string): Office => ({ ip, folder: '' });
 
 const atAddress = ({ network }: Scene): Office => at(network.addresses[0]);
 
+const readScript = (name: string): string => readFileSync(path.join(import.meta.dirname, 'sites', name), 'utf8');
+
 const oneServer: StoryEvent = {
   name: 'one server',
   happen: async (scene) => {
     mkdirSync(scene.folder);
-    await scene.admin.on('web1', readFileSync(path.join(import.meta.dirname, 'sites/site-library.sh'), 'utf8'));
+    await scene.admin.on('web1', readScript('site-library.sh'));
     scene.nodes = ['web1'];
   },
 };
@@ -107,16 +110,55 @@ const drill: StoryEvent = {
   },
 };
 
+const describeServer = `dpkg-query --show --showformat '\${db:Status-Abbrev}\${Package} \${Version}\n' catalog miniflux tree | grep ^ii
+crontab -u www-data -l; systemctl is-active overdue.timer miniflux; sshd -T -C user=publisher | grep forcecommand; true`;
+
+const listRuns = 'find /var/tmp -maxdepth 1 -name "*-ran" | sort';
+
+const bothRan = '/var/tmp/cron-ran\n/var/tmp/timer-ran';
+
+/** Nobody types relais. */
+const colleague: StoryEvent = {
+  name: 'a colleague changes the server',
+  happen: async (scene) => {
+    scene.addresses = [scene.network.addresses[0]];
+    const [{ on, remedyFor }, { active, spare }] = [scene.admin, await scene.roles()];
+    const change = (step: string): Promise<string> => on(active, readScript('library-changes.sh'), step);
+    const follow = async (step: string): Promise<string> => {
+      await change(step);
+      await lookUntil(
+        async () => expect(await on(spare, describeServer)).toBe(await on(active, describeServer)),
+        limitMs,
+      );
+      return await on(spare, describeServer);
+    };
+    expect(await follow('add')).toMatch(
+      /catalog 1\n.*\n.*tree.*\n.*only-beside.*cron-ran\nactive\nactive\n.*internal-sftp/,
+    );
+    expect(await on(spare, 'cat /etc/ssh/sshd_config')).not.toContain('Banner /etc/issue');
+    const updated = await follow('update');
+    expect(updated).toMatch(/catalog 2\n.*library1\n\* /);
+    expect((await on(active, "cd /; runuser -u postgres -- psql -Atc 'TABLE runs' wiki")).trim()).toBe('2');
+
+    await change('mistake');
+    expect(await remedyFor(`${spare} went back to what it had`)).toContain('relais upgrade');
+    expect(await on(spare, describeServer)).toBe(updated);
+    await change('repair');
+    expect([(await on(active, listRuns)).trim(), await on(spare, listRuns)]).toEqual([bothRan, '']);
+  },
+};
+
 /** It is judged while the dead node is off. */
 const powerCut: StoryEvent = {
   name: 'power cut',
   happen: async (scene) => {
     scene.addresses = [scene.network.addresses[0]];
-    const { active } = await scene.roles();
+    const { active, spare } = await scene.roles();
     const { findMissing } = await workDuring(atAddress(scene), () => scene.inLab('power', 'off', active), 100);
     expect(await findMissing(atAddress(scene))).toEqual([]);
+    await lookUntil(async () => expect((await scene.admin.on(spare, listRuns)).trim()).toBe(bothRan), limitMs);
     await scene.powerOn(active);
   },
 };
 
-tell(site, [oneServer, twin, drill, powerCut]);
+tell(site, [oneServer, twin, drill, colleague, powerCut]);

@@ -1,39 +1,21 @@
 /** The runs of apt in an upgrade and in its undo. Each continues when the connection is lost. */
 
 import { type Command, script, withTimeout } from '../../command/command.ts';
-import { programText } from '../../command/program-text.ts';
 import { quote } from '../../command/quote.ts';
 import { runPaths } from '../../command/run-paths.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { causeOf } from '../../diagnostic/cause.ts';
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
-import { installMarker } from '../../facts/packages.ts';
 import type { Host } from '../../hosts/host.ts';
-import { aptScript, emptyDatabasesText } from '../../plan/elements/packages.ts';
+import { apartStart, aptStart, installFiles } from '../../plan/elements/apart.ts';
+import { aptScript } from '../../plan/elements/packages.ts';
 import { runStep, StepFailed } from '../../progress/run-step.ts';
-import { enginesOf } from '../../subjects/database-engines.ts';
 import type { WorkContext } from '../planned-work/work-step.ts';
 import { changesFile, packagesFolder } from './restore-point.ts';
 
-export const aptOptions = '-q -y -o DPkg::Lock::Timeout=300 -o Dpkg::Use-Pty=0';
-
-/** Configuration files that an admin has changed stay. The marker says `yes` while the scripts must not reach the data. */
-const start = `export DEBIAN_FRONTEND=noninteractive NEEDRESTART_MODE=l LC_ALL=C.UTF-8
-marker=${installMarker}
-apt="apt-get ${aptOptions} -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold"
-add="$apt install --no-remove"
-trap 'dpkg --audit | grep -q . || rm -f "$marker"' EXIT
-cd /`;
-
 /** While a volume's copy is locked, it does not follow the volume: volume/bound/spare.py. So only the scripts change it. */
 const withApart = (config: ClusterConfig, lines: string): string => {
-  const engines = enginesOf(config).map(({ name }) => name);
-  const inner = `${start}
-changes=${changesFile} engines="${engines.join(' ')}"
-empty_databases=${quote(emptyDatabasesText)}
-on_copies=${quote(programText(import.meta.url, './on-copies.sh'))}
-${programText(import.meta.url, './apart.sh')}
-${lines}`;
+  const inner = `${apartStart(config, changesFile)}\n${lines}`;
   return `set -- sh -c ${quote(inner)} relais "$@"
 for folder in ${runPaths.volumes}/*/; do [ ! -d "$folder" ] || set -- flock --close "$folder/plain.lock" "$@"; done
 exec "$@"`;
@@ -56,20 +38,15 @@ export const upgradeAll = (config: ClusterConfig, applications: readonly string[
   lasting(withApart(config, inStandby), ...applications);
 
 export const download = (names: readonly string[]): Command =>
-  lasting(`${start}\ndpkg --audit | grep -q . || $add --only-upgrade --download-only "$@"`, ...names);
+  lasting(`${aptStart}\ndpkg --audit | grep -q . || $add --only-upgrade --download-only "$@"`, ...names);
 
 /** Only these packages, whose scripts get the real data. */
 export const upgradeInPlace = (names: readonly string[]): Command =>
-  lasting(`${start}\n: >"$marker"\ndpkg --configure -a && $add --only-upgrade "$@"`, ...names);
+  lasting(`${aptStart}\n: >"$marker"\ndpkg --configure -a && $add --only-upgrade "$@"`, ...names);
 
-/** dpkg also replaces a package that is half installed, which apt would try to finish first. */
 export const downgrade = (config: ClusterConfig, files: readonly string[]): Command =>
   lasting(
-    withApart(
-      config,
-      `echo yes >"$marker" && sync "$marker" &&
-  apart sh -c 'dpkg --force-confdef --force-confold --unpack "$@" && dpkg --force-confdef --force-confold --configure -a' relais "$@"`,
-    ),
+    withApart(config, `echo yes >"$marker" && sync "$marker" && apart sh -c '${installFiles}' relais "$@"`),
     ...files.map((file) => `${packagesFolder}/${file}`),
   );
 

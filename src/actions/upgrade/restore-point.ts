@@ -78,7 +78,7 @@ export const makePoint = async (
     await Promise.all(
       [...packages].map(async ([host, names]) => {
         await mustKeep(host, script('install -d -m 711 "$1"', pointFolder));
-        await mustKeep(host, command('nice', ...sentProgram('upgrade.repack'), packagesFolder, ...names));
+        await mustKeep(host, command('nice', ...sentProgram('system.repack'), packagesFolder, ...names));
       }),
     );
     return point;

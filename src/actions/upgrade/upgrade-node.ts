@@ -8,12 +8,13 @@ import { daemonUnits } from '../../facts/cluster-units.ts';
 import { installMarker, upgradeMark, upgradeMarker } from '../../facts/packages.ts';
 import { ofHardware } from '../../facts/setup/of-machine.ts';
 import type { Host } from '../../hosts/host.ts';
+import { aptOptions } from '../../plan/elements/apart.ts';
 import { awaitApt } from '../../plan/elements/packages.ts';
 import { StepFailed } from '../../progress/run-step.ts';
 import { enginesOf } from '../../subjects/database-engines.ts';
 import { isHeld, unitsInCluster } from '../../subjects/updates/updates.ts';
 import type { WorkContext } from '../planned-work/work-step.ts';
-import { aptOptions, runApt, upgradeAll } from './packages.ts';
+import { runApt, upgradeAll } from './packages.ts';
 import { changesFile } from './restore-point.ts';
 
 export interface DataChange {

@@ -106,7 +106,9 @@ export const notAsBefore = (before: ClusterStatus, now: ClusterStatus): readonly
   const services = before.services.flatMap(({ name, prefer, carriers }) => {
     const service = now.services.find((one) => one.name === name);
     if (service?.carriers.length !== 1) return [`${name} is held by ${service?.carriers.length ?? 0} nodes`];
-    const home = prefer !== undefined && carriers[0] === prefer;
+    // No page shows that such a node could serve, so the address does not return to it by itself.
+    const isUnproven = now.findings.some(({ code, host }) => code === 'status/spare-unproven' && host === prefer);
+    const home = prefer !== undefined && carriers[0] === prefer && !isUnproven;
     return home && service.carriers[0] !== prefer ? [`${name} is on ${service.carriers[0]}, but was on ${prefer}`] : [];
   });
   // The next drill would be refused.

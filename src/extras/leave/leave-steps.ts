@@ -6,6 +6,7 @@ import { saveToDisk } from '../../command/save-to-disk.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { addressesOf, arbiterHost } from '../../config/cluster-config.ts';
 import { serviceWithDoor } from '../../config/door.ts';
+import { removeConditions } from '../../facts/setup/job-conditions.ts';
 import { takeBlockAway } from '../../plan/elements/block.ts';
 import { keepContent, removeContent } from '../../plan/elements/site-content.ts';
 import { maintenanceOnStep } from '../../plan/maintenance-mode.ts';
@@ -14,7 +15,6 @@ import { leaveCommand } from '../../subjects/lifecycle.ts';
 import { ownName } from '../../subjects/own-names.ts';
 import { configuredKinds } from '../../subjects/service-kinds.ts';
 import { inventoryOf, standaloneParts, unitsOf } from '../../subjects/subject-list.ts';
-import { removeConditions } from '../twin/copy/cron-guard.ts';
 import { addressAtBoot } from './look.ts';
 import { handOn, type PlainFiles } from './plain-files.ts';
 

@@ -1,11 +1,8 @@
 /** A cron job or a timer that is copied as it is would run on both nodes. It needs the condition of `relais twin`. */
 import { command } from '../../command/command.ts';
+import { guardedService, guardFile, guardJobs, guardProgram } from '../../facts/setup/job-conditions.ts';
 import type { Host } from '../../hosts/host.ts';
-import { guardedService, guardFile, guardJobs, guardProgram } from '../twin/copy/cron-guard.ts';
 import { guardOf } from '../twin/only-once.ts';
-
-export const isJobFile = (path: string): boolean =>
-  /^\/(etc\/crontab|etc\/cron\.(d|hourly|daily|weekly|monthly)\/[\w-]+|var\/spool\/cron\/crontabs\/[^/]+)$/.test(path);
 
 const isProgram = (path: string): boolean => /^\/etc\/cron\.\w+ly\//.test(path);
 

@@ -3,6 +3,7 @@
 import { command, script, withTimeout } from '../../command/command.ts';
 import { exemptOf } from '../../config/exempt.ts';
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
+import { guardFile, isJobFile } from '../../facts/setup/job-conditions.ts';
 import { readOrigin } from '../../facts/setup/origin.ts';
 import {
   isForEachMachine,
@@ -16,7 +17,6 @@ import {
 import { StepFailed } from '../../progress/run-step.ts';
 import { emptyNewFolders, rememberSecond, settleSecond } from '../twin/copy/copy-commands.ts';
 import { timedServices, withoutNetwork } from '../twin/copy/copy-plan.ts';
-import { guardFile } from '../twin/copy/cron-guard.ts';
 import { makePoolFolders } from '../twin/copy/empty-folders.ts';
 import { copyFirewall, exchanged } from '../twin/copy/firewall.ts';
 import { whyNoRoom } from '../twin/copy/room.ts';
@@ -28,7 +28,7 @@ import type { RunningServer } from '../twin/server.ts';
 import { type Steps, stepFailed, stepsOn } from '../twin/steps.ts';
 import { carry, lookAtFiles, makeRoom } from './carry.ts';
 import { type CheckedPlan, checkFiles } from './data-files.ts';
-import { addConditions, isJobFile, type Job, jobsWithoutCondition } from './jobs.ts';
+import { addConditions, type Job, jobsWithoutCondition } from './jobs.ts';
 import { filesLeft, jobsLeft, otherRelease, tooLarge } from './left-out.ts';
 import { bringPackages } from './level-packages.ts';
 import { levelPlan } from './level-plan.ts';

@@ -2,11 +2,11 @@
 import { type Command, script } from '../../command/command.ts';
 import { jobsSchema } from '../../contracts/restore.ts';
 import { type Diagnostic, warning } from '../../diagnostic/diagnostic.ts';
+import { guardFile, guardProgram } from '../../facts/setup/job-conditions.ts';
 import { ofNode, usualPackages } from '../../facts/setup/of-machine.ts';
 import { expressionOf, firstOf, isNamedIn, readSetup, setupDetails } from '../../facts/setup/setup.ts';
 import type { Host } from '../../hosts/host.ts';
 import { settleSecond } from '../twin/copy/copy-commands.ts';
-import { guardFile, guardProgram } from '../twin/copy/cron-guard.ts';
 import { makePoolFolders } from '../twin/copy/empty-folders.ts';
 import { copyFirewall, exchanged } from '../twin/copy/firewall.ts';
 import { stepsOn } from '../twin/steps.ts';

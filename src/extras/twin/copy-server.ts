@@ -5,6 +5,7 @@ import { quote } from '../../command/quote.ts';
 import { saveToDisk } from '../../command/save-to-disk.ts';
 import { type Diagnostic, fault, warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
+import { guardedService, guardFile, guardJobs, guardProgram } from '../../facts/setup/job-conditions.ts';
 import { readOrigin } from '../../facts/setup/origin.ts';
 import type { Host } from '../../hosts/host.ts';
 import { printableLine } from '../../hosts/printable.ts';
@@ -26,7 +27,6 @@ import {
   unpack,
 } from './copy/copy-commands.ts';
 import { type CopyPlan, copyPlan } from './copy/copy-plan.ts';
-import { guardedService, guardFile, guardJobs, guardProgram } from './copy/cron-guard.ts';
 import { describeFolders, makeFolders } from './copy/empty-folders.ts';
 import { copyFirewall, exchanged } from './copy/firewall.ts';
 import { needsOfTwin, whyNoRoom } from './copy/room.ts';

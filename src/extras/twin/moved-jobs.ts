@@ -1,5 +1,5 @@
 /** Chooses the cron lines that become `jobs:`. The others keep running by cron, with a condition. */
-import { guardFile } from './copy/cron-guard.ts';
+import { guardFile } from '../../facts/setup/job-conditions.ts';
 import type { CronJob, PossibleJob } from './look/jobs.ts';
 import type { RunningServer } from './server.ts';
 

@@ -244,7 +244,7 @@ const syncLines = ({ synced }: MovedFolders, accounts: SiteAccounts): readonly s
         }),
       ];
 
-/** A copy gives these jobs a condition: see copy/cron-guard.ts. */
+/** A copy gives these jobs a condition: see facts/setup/job-conditions.ts. */
 export const isSettled = (code: string): boolean => code === 'twin/cron-job' || code === 'twin/timer';
 
 const movedJobLines = (jobs: readonly PossibleJob[]): readonly string[] =>

@@ -7,7 +7,7 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from relais.setup.follow import take
+from relais.setup.follow import logins, packages, take
 from relais.setup.follow.decide import begin, decide, note_taken, settle
 from relais.setup.follow.state import State
 
@@ -29,8 +29,8 @@ class Follow(unittest.TestCase):
         serving = {"/etc/a": "2", "/etc/c": "1", "/etc/d": "theirs", "/etc/new": "1"}
         self.assertEqual(after(before, own, serving), ({"/etc/a": "2", "/etc/b": None, "/etc/new": "1"}, ["/etc/d"]))
 
-    def test_removes_no_package_no_system_account_and_no_whole_folder(self) -> None:
-        kept = ("package:curl", "account:rooms", "group:partner", "/opt/gone/run", "/srv/large/a")
+    def test_removes_no_system_account_and_no_whole_folder(self) -> None:
+        kept = ("account:rooms", "group:partner", "/opt/gone/run", "/srv/large/a")
         before = dict.fromkeys((*kept, "account:partner", "/opt/app/old", "/opt/app/run"), "1")
         wanted, _ = after(before, before, {"/opt/app/run": "1", "/srv/large/b": "1"}, "/srv/large")
         self.assertEqual(wanted, {"/opt/app/old": None, "account:partner": None})
@@ -38,8 +38,18 @@ class Follow(unittest.TestCase):
     def test_takes_only_people_from_a_node_that_it_has_never_met(self) -> None:
         people = dict.fromkeys(("account:partner", "password:partner", "/home/partner/.ssh/authorized_keys"), "1")
         own = state({"/etc/a": "1", "/etc/b": "1"})
-        serving = state({"/etc/a": "2", "/etc/c": "1", "account:rooms": "1", "package:curl": "chosen", **people})
+        serving = state({"/etc/a": "2", "/etc/c": "1", "account:rooms": "1", "package:curl": "chosen 1", **people})
         self.assertEqual(tuple(decide(own, serving, begin(own, serving))), (people, []))
+
+    def test_takes_updates_and_removals_but_keeps_its_own_update(self) -> None:
+        before = dict.fromkeys(("package:a", "package:b", "package:c", "package:d"), "chosen 1")
+        serving = {"package:a": "chosen 2", "package:c": "chosen 1", "package:d": "automatic 1"}
+        taken = after(before, {**before, "package:c": "chosen 2"}, serving)
+        self.assertEqual(taken, ({"package:a": "2", "package:b": None}, []))
+
+    def test_rules_of_sshd_that_differ_from_the_start_are_a_conflict(self) -> None:
+        own, serving = state({"sshd:/etc/a": "1"}), state({"sshd:/etc/a": "2", "sshd:/etc/b": "1"})
+        self.assertEqual(tuple(decide(own, serving, begin(own, serving))), ({"sshd:/etc/b": "1"}, ["sshd:/etc/a"]))
 
     def test_no_edit_is_lost_whichever_node_serves(self) -> None:
         for seed in range(300):
@@ -58,6 +68,29 @@ class Follow(unittest.TestCase):
                         own["values"][key] = str(value)
                         unseen.discard(str(value))
                     agreed = settle(own, serving, note_taken(own, wanted, agreed))
+
+
+class Packages(unittest.TestCase):
+    def test_libraries_and_what_no_page_needs_do_not_come_or_go_by_themselves(self) -> None:
+        own = {"package:sudo": "chosen 1", "package:cowsay": "chosen 1", "package:a": "automatic 1"}
+        own |= {"package:pacemaker": "chosen installed", "package:b": "automatic 1"}
+        serving = {"package:b": "automatic 2", "package:c": "automatic 1", "package:php-gd": "module 1"}
+        settings = {"keptPackages": "sudo", "heldPackages": "pacemaker"}
+        keys = [key for key in own | serving if not packages.is_incidental(key, state(own), state(serving), settings)]
+        self.assertEqual(
+            [packages.describe(key, state(own), state(serving)) for key in keys],
+            ["removal:cowsay", "update:b", "package:php-gd"],
+        )
+
+
+class Logins(unittest.TestCase):
+    def test_a_block_that_may_apply_to_an_admin_stays_with_its_machine(self) -> None:
+        others = ("User partner", "group sftp # not sudo", "User *,!root,!anna", "User=partner Address 192.0.2.1")
+        of_admins = ("all", "Address 192.0.2.1", "User partner,ann?", "Group sudo", 'User "*,!anna"')
+        for line, at in (*((each, 1) for each in others), *((each, 2) for each in of_admins)):
+            block = f"  Match {line}\n  ForceCommand internal-sftp"
+            parts = logins.split(f"Port 22\n#Match User a\n{block}", {"root": ["root"], "anna": ["anna", "sudo"]})
+            self.assertEqual((parts[0], parts[at], parts[3 - at]), ("Port 22\n#Match User a\n", f"{block}\n", ""))
 
 
 class GoBack(unittest.TestCase):

@@ -8,8 +8,8 @@ import unittest
 from contextlib import closing
 from unittest import mock
 
+from relais.system import repack
 from relais.system.process import run
-from relais.upgrade import repack
 
 # In this process, it would end the locks of the program.
 SOURCE = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))

@@ -24,7 +24,9 @@ it('is accepted, and the backup before it looks into the volume', () => {
 
 it('has the programs for a backup of SQLite, although Syncthing copies no folder', () => {
   const config = configOf();
-  const elements = config.nodes.flatMap((node) => migrations.elements?.(config, node, withoutContent, emptyInventory));
+  const elements = config.nodes.flatMap((node) =>
+    migrations.elements?.(config, node, withoutContent, emptyInventory, []),
+  );
   expect(elements).toContainEqual(expect.objectContaining({ path: '/usr/local/lib/relais/copy-database' }));
   expect(migrations.packages?.(config)).toContain('sqlite3');
 });

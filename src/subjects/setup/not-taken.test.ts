@@ -13,3 +13,14 @@ it('names what broke a page, and the accounts that no comparison of the nodes sh
   ]);
   expect([messages('conflict', '/etc/a'), messages('manual', '/etc/crontab')]).toEqual([[], []]);
 });
+
+it('names the commands that update and remove, which relais level does not', () => {
+  const keys = ['update:redmine', 'removal:cowsay', 'sshd:/etc/ssh/sshd_config'];
+  const [found] = describeLeft({ why: 'failed', keys, detail: '' }, 'one', 'two', 'relais.yaml');
+  expect(found?.message).toContain(
+    'the update of redmine, the removal of cowsay, the Match blocks in /etc/ssh/sshd_config',
+  );
+  expect(found?.remedy).toMatch(
+    /now: relais upgrade; then on two, apt remove cowsay; then on two, edit \/etc\/ssh\/sshd_config$/,
+  );
+});

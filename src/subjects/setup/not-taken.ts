@@ -1,7 +1,7 @@
 /** Changes that a spare has not taken by itself. The node that serves has their list. */
 import * as z from 'zod';
 import { script } from '../../command/command.ts';
-import { fileWord } from '../../command/quote.ts';
+import { fileWord, quote } from '../../command/quote.ts';
 import { runPaths } from '../../command/run-paths.ts';
 import { leftSchema } from '../../contracts/follow.ts';
 import { type Diagnostic, warning } from '../../diagnostic/diagnostic.ts';
@@ -28,7 +28,19 @@ export const changesNotTaken: Find = ({ config, answers }, { services }) =>
     );
   });
 
-const isOfAccount = (key: string): boolean => /^(account|password|member):|\/\.ssh\/authorized_keys$/.test(key);
+const isOfAccount = (key: string): boolean => /^(account|password|member|sshd):|\/\.ssh\/authorized_keys$/.test(key);
+
+/** `relais level` only adds packages, and leaves sshd alone. */
+const remedyFor = (keys: readonly string[], host: string, file: string): string => {
+  const named = (kind: string): readonly string[] =>
+    keys.flatMap((key) => (key.startsWith(`${kind}:`) ? quote(visible(key.slice(kind.length + 1))) : []));
+  return [
+    ...(keys.every((key) => /^(update|removal|sshd):/.test(key)) ? [] : [`relais level${fileWord(file)}`]),
+    ...(named('update').length === 0 ? [] : [`relais upgrade${fileWord(file)}`]),
+    ...(named('removal').length === 0 ? [] : [`on ${host}, apt remove ${named('removal').join(' ')}`]),
+    ...named('sshd').map((path) => `on ${host}, edit ${path}`),
+  ].join('; then ');
+};
 
 /** The comparison of the nodes names all other differences, with their remedies. */
 export const describeLeft = (
@@ -43,12 +55,13 @@ export const describeLeft = (
     named.map((key) =>
       key
         .replace(/^member:(.*):/, '$1 in the group ')
-        .replace(/^password:/, 'the password of ')
+        .replace(/^(password|update|removal):/, 'the $1 of ')
+        .replace(/^sshd:/, 'the Match blocks in ')
         .replace(/^(\w+):/, 'the $1 '),
     ),
     6,
   );
-  const level = `relais level${fileWord(file)}`;
+  const level = remedyFor(named, host, file);
   const texts = {
     conflict: {
       message: `${serving} and ${host} have both changed this, in different ways: ${list}.`,
@@ -60,7 +73,7 @@ export const describeLeft = (
     },
     failed: {
       message: `${host} could not take these changes of ${serving}: ${list}.`,
-      remedy: `If the error below is a mistake in them, correct it on ${serving}. To copy them now: ${level}`,
+      remedy: `If the error below is a mistake in them, correct it on ${serving}. To make them now: ${level}`,
       detail: visible(detail),
     },
   };

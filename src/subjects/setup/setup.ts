@@ -43,7 +43,7 @@ WantedBy=timers.target
 export const setup: Subject = {
   name: 'setup',
   title: '[packages, settings and pages from outside relais.yaml](daily-work.md#a-spare-that-has-everything)',
-  elements: (config, own): readonly Element[] => {
+  elements: (config, own, _content, _inventory, packages): readonly Element[] => {
     const [origin, node] = [config.place, own.name];
     const file = (path: string, content: string, mode = 0o644): FileElement => {
       return { kind: 'file', node, path, content, mode, owner: 'root:root', of: 'systemd', origin };
@@ -55,7 +55,7 @@ export const setup: Subject = {
       file('/etc/systemd/system/relais-setup.service', service),
       file('/etc/systemd/system/relais-setup.timer', timer),
       { kind: 'unit', node, unit: 'relais-setup.timer', enabled: true, active: true, origin },
-      ...followElements(config, own),
+      ...followElements(config, own, packages),
     ];
   },
   openings: followOpenings,

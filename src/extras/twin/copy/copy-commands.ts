@@ -2,9 +2,9 @@
 
 import { type Command, script, withStdin, withTimeout } from '../../../command/command.ts';
 import { programText } from '../../../command/program-text.ts';
+import { removeConditions } from '../../../facts/setup/job-conditions.ts';
 import { awaitApt, installApartScript, installTimeoutMs } from '../../../plan/elements/packages.ts';
 import type { MovedSites } from '../moved-sites.ts';
-import { removeConditions } from './cron-guard.ts';
 
 const minutesMs = 60_000;
 

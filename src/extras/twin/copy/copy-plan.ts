@@ -1,13 +1,13 @@
 /** Decides what the second machine gets from a running server: accounts, packages, configuration, programs and pages. */
 
 import { accountComment } from '../../../config/site-names.ts';
+import { guardFile } from '../../../facts/setup/job-conditions.ts';
 import { isSwitch, ofMachine, ofNode, ofRelaisInEtc } from '../../../facts/setup/of-machine.ts';
 import { isForEachMachine } from '../../../facts/setup/setup.ts';
 import { foldersOfStacks, movedFolders, sessionFolders, workFolders } from '../moved-folders.ts';
 import { type MovedSites, movedSites } from '../moved-sites.ts';
 import { ownFiles } from '../own-files.ts';
 import type { RunningServer } from '../server.ts';
-import { guardFile } from './cron-guard.ts';
 
 export interface CopyPlan {
   /** Lines for make-accounts.sh. */

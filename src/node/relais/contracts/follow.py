@@ -3,6 +3,19 @@
 from typing import Literal, TypedDict
 
 
+class SettingsJobsKinds(TypedDict):
+    files: str
+    job: str
+    condition: str
+
+
+class SettingsJobs(TypedDict):
+    program: str
+    programText: str
+    dropInText: str
+    kinds: list[SettingsJobsKinds]
+
+
 class Settings(TypedDict):
     node: str
     nodes: dict[str, str]
@@ -11,8 +24,10 @@ class Settings(TypedDict):
     ownPackages: str
     modules: str
     heldPackages: str
+    keptPackages: str
     heldUnits: str
     manual: str
+    jobs: SettingsJobs
 
 
 class Left(TypedDict):

@@ -35,7 +35,7 @@ def list_parents(path: str) -> Iterator[str]:
 def value_of(state: State, key: str) -> str | None:
     """Why a package is installed does not count."""
     value = state["values"].get(key)
-    return "installed" if value and key.startswith("package:") else value
+    return value.partition(" ")[2] if value and key.startswith("package:") else value
 
 
 def begin(own: State, serving: State) -> Agreed:
@@ -49,7 +49,8 @@ def begin(own: State, serving: State) -> Agreed:
         name = re.match(r"(?:account|group|password|member):([^:]*)", key)
         return name[1] in people if name else key.endswith("/.ssh/authorized_keys")
 
-    keys = list_keys(own, serving, {})
+    # An account must not have more rights on one node, so a difference in these stays a conflict.
+    keys = (key for key in list_keys(own, serving, {}) if not key.startswith("sshd:"))
     return settle(own, serving, {key: NEVER for key in keys if key in own["values"] or not is_of_person(key)})
 
 
@@ -84,8 +85,8 @@ def decide(own: State, serving: State, agreed: Agreed) -> Decision:
 
 
 def stays(key: str, own: State, filled: set[str]) -> bool:
-    """Packages and system accounts are never removed. Nor is a program whose whole folder is gone, as with its disk."""
+    """Groups and system accounts are never removed. Nor is a program whose whole folder is gone, as with its disk."""
     if key.startswith("account:"):
         return own["numbers"].get(key, 0) not in PEOPLE
     top = re.match(r"/(?:var/www|srv|opt|data|apps?)/[^/]+(?=/)", key)
-    return top[0] not in filled if top else key.startswith(("package:", "group:"))
+    return top[0] not in filled if top else key.startswith("group:")

@@ -1,8 +1,8 @@
 """setup-follow send   on the node that serves, when a file has changed: tells each other node what it has
 setup-follow take   on a spare, with that connection as standard input
 
-They exchange lines of JSON, by TLS with the key of the nodes. After the sender's state, the spare asks for `files` and
-`pages` as often as it needs, and ends with `agreed`.
+They exchange lines of JSON, by TLS with the key of the nodes. After the sender's state, the spare asks for `jobs`,
+`files` and `pages` as often as it needs, and ends with its `record`.
 """
 
 import json
@@ -20,14 +20,15 @@ from typing import IO, Any, TypedDict
 
 from relais.contracts.follow import Left, Settings
 from relais.setup import carry
-from relais.setup.follow import decide, pages, take
-from relais.setup.follow.state import Look, State
+from relais.setup.follow import decide, jobs, packages, pages, take
+from relais.setup.follow.state import HOME, Look, State, Wanted
 from relais.system.addresses import find_held
 from relais.system.files import read_json, remove, touch, write_file
 from relais.system.locks import is_worked_on, locked
 from relais.system.output import log
 from relais.system.paths import SETUP
-from relais.system.process import Failed, attempt, succeeds
+from relais.system.process import Failed, attempt, run, succeeds
+from relais.system.repack import repack_all
 
 KEYS = "/etc/relais/node-key"
 # An editor and a deploy write several files.
@@ -70,7 +71,7 @@ class Link:
 
     def receive_file(self, file: IO[bytes]) -> None:
         left = self.receive()["bytes"]
-        if not 0 <= left <= min(MOST_BYTES, shutil.disk_usage(take.HOME).free // 4):
+        if not 0 <= left <= min(MOST_BYTES, shutil.disk_usage(HOME).free // 4):
             raise Failed("they are too large")
         self.send()
         while left and (part := self.stream.read(min(left, 1 << 20))):
@@ -80,7 +81,7 @@ class Link:
 
 def main() -> None:
     settings: Settings = read_json("/etc/relais/follow.json")
-    for folder in (SETUP, take.HOME):
+    for folder in (SETUP, HOME):
         os.makedirs(folder, 0o700, exist_ok=True)
     try:
         with locked(f"{SETUP}/lock"):
@@ -95,7 +96,7 @@ def is_busy() -> bool:
 
 
 def record_file(node: str) -> str:
-    return f"{take.HOME}/agreed-{node}.json"
+    return f"{HOME}/agreed-{node}.json"
 
 
 # ---- On the node that serves ----
@@ -144,11 +145,17 @@ def serve(link: Link, state: State, node: str, address: str, settings: Settings)
         if "pages" in asked:
             link.send(served=pages.ask(asked["pages"], address))
             continue
-        with tempfile.TemporaryFile(dir=take.HOME) as file:
+        if "jobs" in asked:
+            services, refused = jobs.add_conditions(asked["jobs"], settings)
+            link.send(services=services, refused=refused)
+            continue
+        with tempfile.TemporaryFile(dir=HOME) as file:
+            repack_all(packages.FETCHED, asked["packages"])
             paths = [path for path in asked["files"] if os.path.lexists(path)]
             is_small = sum(os.lstat(path).st_size for path in paths) <= MOST_BYTES
             if is_small and carry.pack_into({"paths": paths, "whole": []}, file) > 0:
                 raise Failed("a file has changed while it was read")
+            packages.forget()
             link.send(bytes=os.fstat(file.fileno()).st_size if is_small else -1)
             if "record" in (asked := link.receive()):
                 break
@@ -171,17 +178,23 @@ def follow(settings: Settings) -> None:
     take.go_back(settings)
     own, heard = Look(settings).read(), link.receive()
     serving: State = heard["state"]
+    own["skipped"] += [f"package:{name}" for name in run("apt-mark", "showhold").split()]
     record: Record | None = read_json(record_file(heard["node"]))
     is_known = record is not None and record["id"] == heard["id"] and own["debian"] == serving["debian"]
     agreed = decide.settle(own, serving, record["agreed"]) if record and is_known else decide.begin(own, serving)
     wanted, conflicts = decide.decide(own, serving, agreed)
     manual = [key for key in wanted if re.fullmatch(settings["manual"], key)]
+    if new_jobs := {key: jobs.describe(key) for key in wanted if wanted[key] and jobs.is_job(key, settings)}:
+        link.send(jobs=new_jobs)
+        jobs.prepare((answer := link.receive())["services"], settings)
+        manual += answer["refused"]
     wanted = {key: value for key, value in wanted.items() if key not in manual}
     left = [Left(why="conflict", keys=conflicts, detail=""), Left(why="manual", keys=manual, detail="")]
     refused, wanted = skip_refused(wanted)
-    if wanted and (failure := try_changes(link, wanted, serving, settings)):
+    is_needed = not all(packages.is_incidental(key, own, serving, settings) for key in wanted)
+    if is_needed and (failure := try_changes(link, wanted, own, serving, settings)):
         refused = [*refused, (time.time(), failure, wanted)]
-    elif wanted:
+    elif is_needed:
         own = Look(settings).read()
         agreed = decide.settle(own, serving, decide.note_taken(own, wanted, agreed))
     write_file(f"{SETUP}/refused", json.dumps(refused), is_durable=False)
@@ -194,7 +207,7 @@ def follow(settings: Settings) -> None:
 Refusal = tuple[float, Left, dict[str, str | None]]
 
 
-def skip_refused(wanted: take.Wanted) -> tuple[list[Refusal], dict[str, str | None]]:
+def skip_refused(wanted: Wanted) -> tuple[list[Refusal], dict[str, str | None]]:
     """Changes that have failed together are tried together again, as soon as one of them is different."""
     refused: list[Refusal] = [
         (at, failure, tried)
@@ -204,7 +217,7 @@ def skip_refused(wanted: take.Wanted) -> tuple[list[Refusal], dict[str, str | No
     return refused, {key: value for key, value in wanted.items() if all(key not in tried for _, _, tried in refused)}
 
 
-def try_changes(link: Link, wanted: take.Wanted, serving: State, settings: Settings) -> Left | None:
+def try_changes(link: Link, wanted: Wanted, own: State, serving: State, settings: Settings) -> Left | None:
     def ask_outside(urls: Collection[str]) -> list[str]:
         """If that node is gone, this one has its visitors, and its own checks decide."""
         with suppress(OSError):
@@ -212,15 +225,21 @@ def try_changes(link: Link, wanted: take.Wanted, serving: State, settings: Setti
             return list(link.receive()["served"])
         return list(urls)
 
-    keys = [key for key in wanted if serving["values"].get(key) != "automatic"]
-    if not keys:
-        return None
+    def fetch(names: list[str]) -> None:
+        with tempfile.NamedTemporaryFile(dir=HOME) as debs:
+            link.send(files=(files := [f"{packages.FETCHED}/{name}.deb" for name in names]), packages=names)
+            link.receive_file(debs)
+            take.unpack(files, debs.name)
+
+    keys = [key for key in wanted if not packages.is_incidental(key, own, serving, settings)]
+    keys = [packages.describe(key, own, serving) for key in keys]
     try:
-        with tempfile.NamedTemporaryFile(dir=take.HOME) as archive:
-            link.send(files=[key for key in wanted if key.startswith("/")])
+        change = packages.plan(wanted, own, serving, fetch, settings)
+        with tempfile.NamedTemporaryFile(dir=HOME) as archive:
+            link.send(files=[key for key in wanted if key.startswith("/")], packages=[])
             link.receive_file(archive)
             before = pages.Pages(ask_outside)
-            take.take(wanted, serving, archive.name, settings)
+            take.take(wanted, serving, archive.name, change, settings)
         if not (broken := before.find_broken()):
             take.finish(wanted)
             log(f"<5>took from the node that serves: {', '.join(keys[:20])}")

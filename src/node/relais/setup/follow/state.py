@@ -1,27 +1,35 @@
 """What a node has, as a value for each key. Two nodes have the same value for the same thing.
 
 /PATH               a setting, a file of a small program, or the ssh keys of an account: its mark
-package:NAME        `chosen`, `module` or `automatic`
+package:NAME        `chosen`, `module` or `automatic`, and its version
 unit:NAME           the admin's own unit is enabled, or an application that its package had left disabled
+sshd:/PATH          its Match blocks for other accounts than the admins'
 group:NAME, account:NAME, member:ACCOUNT:GROUP, password:ACCOUNT
 """
 
+import fnmatch
 import itertools
 import json
 import os
 import re
 import stat
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from typing import NamedTuple, TypedDict
 
 from relais.contracts.follow import Settings
 from relais.setup.etc import about_machine, packaged_files, packages_and_settings, settings_entries
+from relais.setup.follow import logins
 from relais.setup.machine import ROOT, matching, read, text_of
 from relais.setup.marks import files_in
 from relais.setup.walk import PROGRAMS_AND_PAGES, Walk
 
 Entry = tuple[str, os.stat_result]
+# Values by their keys. None: the node that serves has removed that.
+Wanted = Mapping[str, str | None]
 
+HOME = "/var/lib/relais/setup"
+# Of a package that only `relais upgrade` upgrades.
+ANY_VERSION = "installed"
 # In all folders with programs. Each is looked at twice a minute.
 MOST_NAMES = 10_000
 # login.defs(5)
@@ -54,18 +62,26 @@ class Look:
     def __init__(self, settings: Settings) -> None:
         self.settings, self.walk = settings, Walk(json.loads(read("/etc/relais/setup.json")))
         self.groups = {int(row[2]): (row[0], row[3].split(",")) for row in read_rows("/etc/group")}
+        self.admins = self.find_admins()
         self.accounts = list(self.list_accounts())
         self.etc = settings_entries(self.walk)
         self.programs = list(self.list_programs())
         self.keys = [f"{each.home}/.ssh/authorized_keys" for each in self.accounts if each.number in PEOPLE]
 
-    def list_accounts(self) -> Iterator[Account]:
-        """Without the admins: a mistake would lock them out of both nodes."""
+    def find_admins(self) -> logins.Admins:
         admins = {name for group, members in self.groups.values() if group == "sudo" for name in members}
         rules = "\n".join(map(text_of, matching("/etc/sudoers", "/etc/sudoers.d/*")))
         admins.update(re.findall(r"(?m)^([\w.-]+)\s.*\bALL\s*$", rules))
+        return {
+            name: [group for at, (group, members) in self.groups.items() if name in members or at == int(first)]
+            for name, _, number, first, *_ in read_rows("/etc/passwd")
+            if int(number) == 0 or name in admins
+        }
+
+    def list_accounts(self) -> Iterator[Account]:
+        """Without the admins: a mistake would lock them out of both nodes."""
         for name, _, number, group, _, home, shell in read_rows("/etc/passwd"):
-            if int(number) != 0 and name not in admins and not re.match(r"compose-|relais(-|$)", name):
+            if name not in self.admins and not re.match(r"compose-|relais(-|$)", name):
                 yield Account(name, int(number), int(group), home, shell)
 
     def list_programs(self) -> Iterator[Entry]:
@@ -82,7 +98,8 @@ class Look:
     def list_watched(self) -> list[str]:
         """While none of these changes, the state stays the same."""
         above_keys = (each for path in self.keys for each in (path, os.path.dirname(path), path.rsplit("/", 2)[0]))
-        others = (*LISTS, *PROGRAMS_AND_PAGES, *above_keys, *matching(f"{UNITS}/*.wants"))
+        of_sshd = (logins.FOLDER, *logins.list_files())
+        others = (*LISTS, *PROGRAMS_AND_PAGES, *above_keys, *of_sshd, *matching(f"{UNITS}/*.wants"))
         return [*(path for path, _ in (*self.etc, *self.programs)), *(each for each in others if exists(each))]
 
     def read(self) -> State:
@@ -91,10 +108,15 @@ class Look:
         others = [*(each for each in self.programs if each[0] not in of_packages), *keys]
         values = {**etc["own"], **{path: mark for path, mark, _ in files_in(others)}, **dict(self.describe_accounts())}
         chosen, origin = set(etc["chosen"]), etc["origin"]
-        for name in etc["installed"]:
+        for name, version in self.list_versions().items():
             if not re.fullmatch(self.settings["ownPackages"], name) and name not in origin["machine"]:
                 is_module = re.match(self.settings["modules"], name)
-                values[f"package:{name}"] = "chosen" if name in chosen else "module" if is_module else "automatic"
+                why = "chosen" if name in chosen else "module" if is_module else "automatic"
+                values[f"package:{name}"] = f"{why} {version}"
+        for path in logins.list_files():
+            may_differ = any(fnmatch.fnmatch(f"{path}/", f"{each}/*") for each in self.walk.settings["mayDiffer"])
+            if (blocks := logins.split(text_of(path), self.admins)[1]) and not may_differ:
+                values[f"sshd:{path}"] = blocks
         for link in matching(f"{UNITS}/*.wants/*"):
             name = os.path.basename(link)
             is_own = f"{UNITS}/{name}" in values and is_plain(f"{UNITS}/{name}")
@@ -104,6 +126,14 @@ class Look:
         numbers.update({f"account:{each.name}": each.number for each in self.accounts})
         skipped = sorted({*self.walk.skipped, *origin["machine"], *origin["bound"]})
         return State(debian=about_machine()["debian"], values=values, skipped=skipped, numbers=numbers)
+
+    def list_versions(self) -> dict[str, str]:
+        """The packages of one source are upgraded together."""
+        status = (each for each in text_of("/var/lib/dpkg/status").split("\n\n") if " ok installed\n" in each)
+        rows = [dict(re.findall(r"(?m)^(Package|Source|Version): (\S+)", each)) for each in status]
+        sources = {row["Package"]: row.get("Source", row["Package"]) for row in rows}
+        held = {source for name, source in sources.items() if re.match(self.settings["heldPackages"], name)}
+        return {row["Package"]: ANY_VERSION if sources[row["Package"]] in held else row["Version"] for row in rows}
 
     def describe_accounts(self) -> Iterator[tuple[str, str]]:
         hashes = {row[0]: row[1] for row in read_rows("/etc/shadow")}
@@ -115,6 +145,10 @@ class Look:
         for group_name, members in self.groups.values():
             yield f"group:{group_name}", "exists"
             yield from ((f"member:{each}:{group_name}", "yes") for each in members if each in names)
+
+
+def named(kind: str, wanted: Wanted) -> dict[str, str | None]:
+    return {key.partition(":")[2]: value for key, value in wanted.items() if key.startswith(f"{kind}:")}
 
 
 def is_enabled_by_hand(link: str) -> bool:

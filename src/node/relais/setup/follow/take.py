@@ -11,52 +11,50 @@ from typing import TypedDict
 
 from relais.contracts.follow import Settings
 from relais.setup.carry import keep_files
-from relais.setup.follow.state import PEOPLE, UNITS, State, exists, is_plain
+from relais.setup.follow import logins, packages
+from relais.setup.follow.state import HOME, PEOPLE, UNITS, Look, State, Wanted, exists, is_plain, named
 from relais.setup.walk import PROGRAMS_AND_PAGES
 from relais.system.files import read_json, read_text, remove, write_file
 from relais.system.output import log
 from relais.system.paths import PROGRAMS
 from relais.system.process import Failed, run, succeeds
 
-HOME = "/var/lib/relais/setup"
 # It exists until the pages have passed, so that a power cut keeps no untried change.
 TRIAL_FILE = f"{HOME}/trial.json"
 MOST_KEPT = 50
-APT = ("env", "LC_ALL=C", "apt-get", "-qy", "-o", "DPkg::Lock::Timeout=120")
-Wanted = Mapping[str, str | None]
+# After a change of packages, the servers load their libraries again, as for a setting in this folder.
+OF_PHP = "/etc/php"
 
 
 class Trial(TypedDict):
     paths: list[str]
     # The folder with their former versions. A path without one there is new.
     kept: str
+    # The new ones. The former versions of the others are in packages.FORMER.
     packages: list[str]
     # Whether each was enabled before.
     units: dict[str, bool]
 
 
-def named(kind: str, wanted: Wanted) -> dict[str, str | None]:
-    return {key.partition(":")[2]: value for key, value in wanted.items() if key.startswith(f"{kind}:")}
-
-
-def take(wanted: Wanted, serving: State, archive: str, settings: Settings) -> None:
+def take(wanted: Wanted, serving: State, archive: str, change: packages.Change, settings: Settings) -> None:
     """`archive` has the wanted files that the serving node has."""
-    paths, units = [key for key in wanted if key.startswith("/")], named("unit", wanted)
-    packages = choose_packages(wanted, serving, settings)
+    files, blocks, units = [key for key in wanted if key.startswith("/")], named("sshd", wanted), named("unit", wanted)
+    paths = [*files, *blocks]
+    packages.keep_former(change)
     add_accounts(wanted, serving)
     kept = keep(paths)
-    trial = Trial(paths=paths, kept=kept, packages=packages, units={name: not units[name] for name in units})
+    trial = Trial(paths=paths, kept=kept, packages=change.new, units={name: not units[name] for name in units})
     write_file(TRIAL_FILE, json.dumps(trial), mode=0o600)
-    if packages:
-        run(f"{PROGRAMS}/setup-install", *packages)
-        if automatic := [name for name in packages if serving["values"].get(f"package:{name}") != "chosen"]:
-            run("apt-mark", "auto", *automatic)
+    switch_units({name: False for name in units if not units[name]})
+    if change.words:
+        packages.carry_out(change, serving)
         # That has taken long enough for an edit.
         keep(paths)
-    switch_units({name: False for name in units if not units[name]})
-    unpack(paths, archive)
+    unpack(files, archive)
     add_members(wanted)
-    reload(paths, settings)
+    for path, text in blocks.items():
+        logins.write_blocks(path, text or "", Look(settings).admins)
+    reload([*paths, *([OF_PHP] if change.words else [])], settings)
     switch_units({name: True for name in units if units[name]})
 
 
@@ -68,6 +66,7 @@ def keep(paths: list[str]) -> str:
 def finish(wanted: Wanted) -> None:
     """The pages have passed. The home of a removed account stays."""
     remove(TRIAL_FILE)
+    packages.forget()
     for name, value in named("account", wanted).items():
         if value is None:
             run("userdel", "--", name)
@@ -83,6 +82,7 @@ def go_back(settings: Settings) -> None:
     """Does nothing without a trial. New accounts stay."""
     trial: Trial | None = read_json(TRIAL_FILE)
     if trial is None:
+        packages.forget()
         return
     switch_units({name: False for name, was in trial["units"].items() if not was}, is_needed=False)
     # Somebody may have edited one during the trial.
@@ -92,30 +92,13 @@ def go_back(settings: Settings) -> None:
         remove_file(path)
         if trial["kept"] and os.path.lexists(trial["kept"] + path):
             run("cp", "--archive", "--no-target-directory", "--", trial["kept"] + path, path)
-    if trial["packages"]:
-        # The script of a package may drop its database.
-        run(f"{PROGRAMS}/setup-install", *(f"{name}-" for name in trial["packages"]))
+    has_changed_packages = packages.go_back(trial["packages"])
     run("sync", "--file-system", "/etc")
     remove(TRIAL_FILE)
+    packages.forget()
     remove_oldest()
-    reload(trial["paths"], settings)
+    reload([*trial["paths"], *([OF_PHP] if has_changed_packages else [])], settings)
     switch_units({name: True for name, was in trial["units"].items() if was}, is_needed=False)
-
-
-# ---- Packages ----
-def choose_packages(wanted: Wanted, serving: State, settings: Settings) -> list[str]:
-    """Returns all that apt will add. A library that has only come with an update waits for this node's own update."""
-    names = list(named("package", wanted))
-    if all(serving["values"][f"package:{name}"] == "automatic" for name in names):
-        return []
-    if not succeeds("apt-cache", "show", *names):
-        run(*APT, "update")
-    simulated = run(*APT, "--simulate", "--no-install-recommends", "install", *names)
-    steps = re.findall(r"(?m)^(Inst|Remv) (\S+)( \[)?", simulated)
-    for verb, name, is_upgrade in steps:
-        if verb == "Remv" or (is_upgrade and re.match(settings["heldPackages"], name)):
-            raise Failed(f"apt would {'remove' if verb == 'Remv' else 'upgrade'} {name} for them")
-    return [name for _, name, is_upgrade in steps if not is_upgrade]
 
 
 # ---- Accounts ----

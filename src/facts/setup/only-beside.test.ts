@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { guardProgram } from './cron-guard.ts';
+import { guardProgram } from './job-conditions.ts';
 
 /** The node has the address. @param meanwhile what happens while the condition waits; without it, no move is under way */
 const runsJob = (meanwhile?: string): boolean => {

@@ -20,16 +20,19 @@ IN_ENGLISH = ("env", "LC_ALL=C", "dpkg-query")
 
 
 def main() -> None:
-    folder, *names = sys.argv[1:]
     try:
-        os.makedirs(folder, 0o700, exist_ok=True)
-        for name in names:
-            if not os.path.exists(deb := f"{folder}/{name.replace(':', '_')}.deb"):
-                with tempfile.TemporaryDirectory(dir=folder) as work:
-                    repack(name, work, deb)
-        sync_path(folder)
+        repack_all(sys.argv[1], sys.argv[2:])
     except OSError as error:
         sys.exit(str(error))
+
+
+def repack_all(folder: str, names: list[str]) -> None:
+    os.makedirs(folder, 0o700, exist_ok=True)
+    for name in names:
+        if not os.path.exists(deb := f"{folder}/{name.replace(':', '_')}.deb"):
+            with tempfile.TemporaryDirectory(dir=folder) as work:
+                repack(name, work, deb)
+    sync_path(folder)
 
 
 def repack(name: str, work: str, deb: str) -> None:
