@@ -1,7 +1,7 @@
 /**
  * What a mirrored volume costs and saves. One cluster has its folder under file replication, and then on the volume.
  *
- *     npm run bench mirror [CUTS]
+ *     npm run bench mirror [CUTS [volume]]
  *
  * Rates and times are ratios to the same node at its own address, with a folder that is not replicated. The lab's DRBD runs in a second kernel, whose cost
  * is part of each write here.
@@ -27,6 +27,10 @@ if (impossible !== undefined) {
 }
 
 const cuts = Number(process.argv[2] ?? 3);
+const ways = [
+  ...(process.argv[3] === 'volume' ? [] : [['file replication', 'accept: [asynchronous-files:web]\n'] as const]),
+  ['volume', ''] as const,
+];
 const probes = [uploads, sqliteIn(syncedFolder)].map((probe) => ({ ...probe, mayLoseMs: 60_000 }));
 const plainFolder = '/var/www/plain';
 
@@ -171,10 +175,7 @@ try {
   await scene.admin.on('client', 'apt-get -qq update && apt-get -qq install apache2-utils >/dev/null');
   for (const node of scene.nodes) await scene.admin.on(node, 'install -d -o www-data "$1"', plainFolder);
   const files = site.files(scene.network, '1');
-  for (const [way, line] of [
-    ['file replication', 'accept: [asynchronous-files:web]\n'],
-    ['volume', ''],
-  ] as const) {
+  for (const [way, line] of ways) {
     writeFiles(scene.folder, { ...files, 'relais.yaml': files['relais.yaml'] + line });
     await scene.admin.relais(...apply);
     await untilGreen(scene);
