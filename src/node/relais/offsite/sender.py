@@ -29,10 +29,11 @@ from relais.offsite.folders import look_at_files
 from relais.offsite.programs import FAILURES, Refused, succeeds_soon
 from relais.offsite.restic import LOCKED, REPOSITORIES, repair_cache
 from relais.offsite.snapshots import IDLE_S
-from relais.offsite.state import ETC, SETTINGS, alone, is_apply_running, note, note_trouble, read_state, recall
+from relais.offsite.state import ETC, SETTINGS, alone, note, note_trouble, read_state, recall
 from relais.offsite.times import has_passed
 from relais.offsite.turns import SERVING_SENDS, TURN, ask_attribute, catch_up, era_of, is_sending, take_turns
 from relais.offsite.volumes import marks_of_volumes, refuse_old_volumes
+from relais.system.locks import is_worked_on
 from relais.system.output import log
 from relais.system.package import Inputs
 
@@ -168,7 +169,7 @@ class BaseJob:
         self.wanted_at = self.wanted_at or time.monotonic()
         has_waited = partial(has_passed, since=self.wanted_at)
         is_second = TURN.is_serving and len(SETTINGS["nodes"]) > 1 and not TURN.others
-        if (is_second and not has_waited(60)) or (is_apply_running() and not has_waited(900)):
+        if (is_second and not has_waited(60)) or (is_worked_on() and not has_waited(900)):
             return 5
         began = time.monotonic()
         try:
@@ -226,7 +227,7 @@ def start_weekly_test() -> float:
         is_wanted = not last_sunday() <= last["at"] <= now or (has_failed(last) and now - last["at"] > 21600)
     else:
         is_wanted = now - state["beganAt"] >= IDLE_S
-    if is_wanted and is_apply_running():
+    if is_wanted and is_worked_on():
         return 60
     is_free = TURN.is_own and (not TURN.is_serving or SERVING_SENDS or len(SETTINGS["nodes"]) == 1)
     if is_wanted and is_free and is_sending() and not is_trial_running():

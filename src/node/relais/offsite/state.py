@@ -1,16 +1,14 @@
 """The settings, and the state that `relais status` reads."""
 
 import os
-import re
 import time
 from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from typing import Any
 
 from relais.contracts.offsite import Settings, State
 from relais.offsite.disk import read_record, write_record
 from relais.system import paths
-from relais.system.files import read_text
 from relais.system.locks import locked
 from relais.system.output import log
 
@@ -64,10 +62,3 @@ def note_trouble(job: str, why: str | None) -> None:
             troubles[job] = {"since": before.get("since", int(time.time())), "why": why}
     if why != before.get("why"):
         log(f"{job}: {why or 'works again'}")
-
-
-def is_apply_running() -> bool:
-    with suppress(OSError):
-        process = re.match(r"\d+", read_text(ROOT + paths.APPLY_LOCK))
-        return process is not None and os.path.exists(f"/proc/{process[0]}")
-    return False

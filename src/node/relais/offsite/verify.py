@@ -21,10 +21,11 @@ from relais.offsite.programs import FAILURES, Refused, pipe
 from relais.offsite.recovery import end_second_server, open_stored, recover, second_server
 from relais.offsite.restic import restic_words
 from relais.offsite.snapshots import IDLE_S, first_usable, list_snapshots, newest_first, sent_files
-from relais.offsite.state import ETC, HOME, SETTINGS, alone, is_apply_running, note
+from relais.offsite.state import ETC, HOME, SETTINGS, alone, note
 from relais.offsite.times import has_passed, time_text
 from relais.offsite.turns import era_by_hand
 from relais.offsite.volumes import has_unused_volume, is_new
+from relais.system.locks import is_worked_on
 from relais.system.package import Inputs
 from relais.system.waiting import wait_until
 
@@ -38,7 +39,7 @@ class Compared(NamedTuple):
 
 def verify() -> None:
     """Its result stays in the state until the next one."""
-    began, inputs, is_of_apply = time.monotonic(), Inputs(f"{ETC}/settings.json"), is_apply_running()
+    began, inputs, is_of_apply = time.monotonic(), Inputs(f"{ETC}/settings.json"), is_worked_on()
     result: RestoreTest = {"at": 0, "seconds": 0}
     try:
         databases = [verify_database_between_restarts(engine) for engine in ENGINES]
@@ -50,7 +51,7 @@ def verify() -> None:
     except FAILURES as why:
         result["why"] = str(why)
         # An apply may have taken away a folder that this process still knows.
-        wait_until(lambda: is_of_apply or not is_apply_running(), 900, 2)
+        wait_until(lambda: is_of_apply or not is_worked_on(), 900, 2)
         if inputs.has_changed() and os.path.exists(sys.argv[0]):
             os.execv(sys.executable, sys.orig_argv)
     result["at"], result["seconds"] = int(time.time()), round(time.monotonic() - began)
@@ -73,7 +74,7 @@ def await_restart(engine: Engine) -> bool:
     """Returns whether the database was starting, or an apply was under way, and that is over."""
 
     def is_restarting() -> bool:
-        return is_apply_running() or engine.ask_role() in ("joining", "copying")
+        return is_worked_on() or engine.ask_role() in ("joining", "copying")
 
     until = time.monotonic() + 900
     if not is_restarting():
