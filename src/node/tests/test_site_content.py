@@ -6,7 +6,7 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from relais.site_content import merge
+from relais.site_content import merge, versions
 from relais.site_content.changes import Change, carry_out
 from relais.site_content.site import Site
 
@@ -26,6 +26,10 @@ class Content(unittest.TestCase):
         """The size and the second stay the same."""
         self.page.write_text("own")
         os.utime(self.page, ns=(SECOND_NS, SECOND_NS + 1))
+
+    def test_a_version_without_its_mark_does_not_pass_for_unchanged(self):
+        with self.assertRaisesRegex(OSError, "live can't be read"):
+            versions.find_younger(str(self.top / "live"), "-print0")
 
     def test_keeps_a_write_after_the_judgement(self):
         change = Change("bring", "page", os.lstat(self.page))

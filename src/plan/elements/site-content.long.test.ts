@@ -80,6 +80,17 @@ it('deletes nothing where nobody can tell whether others wrote there', () => {
   expect(served()).toMatchObject(uploads);
 });
 
+it('goes on when a program deletes a folder while the files of others are listed', () => {
+  place('aa', first);
+  writeFiles(link, uploads, now);
+  const find = `#!/bin/sh
+/usr/bin/find "$@" || exit
+case "$*" in *-cnewer*) echo "find: 'cache/1': No such file or directory" >&2; exit 1 ;; esac\n`;
+  putProgram(path.join(folder, 'find'), find);
+  const env = { PATH: `${folder}:${process.env.PATH}` };
+  expect(run(['away', link], undefined, { env })).toMatchObject({ status: 0 });
+});
+
 it('serves the newer one of a file that both changed, and keeps the other', () => {
   place('aa', first, { program: 'program' });
   writeFiles(link, { 'wp.php': 'wp 2 of the program' }, 1_800_000_000);

@@ -34,10 +34,15 @@ export const freeAccounts: Check = {
   },
 };
 
-/** Only before Apache changes over, because it reads the whole folder. */
-const readRules = `[ ! -e "$1" ] && [ -d "$2" ] || exit 0
-cd "$2" && find . -ignore_readdir_race -name .htaccess -type f -exec sh -c 'for f; do
-  printf "\\0%s\\0" "$f"; head -c 65536 "$f" | tr -d "\\0"; done' sh {} +`;
+/**
+ * Only before Apache changes over, because it reads the whole folder. A folder in it may just have been deleted, which
+ * -ignore_readdir_race does not excuse.
+ */
+export const readRules = `[ ! -e "$1" ] && [ -d "$2" ] || exit 0
+cd "$2" || exit
+{ errors=$(LC_ALL=C find . -name .htaccess -type f -exec sh -c 'for f; do
+  printf "\\0%s\\0" "$f"; head -c 65536 "$f" | tr -d "\\0"; done' sh {} + 2>&1 >&3); } 3>&1 ||
+  ! printf '%s\\n' "$errors" | grep -v ': No such file or directory$' >&2`;
 
 export const liveAccessRules: Check = {
   id: 'site-htaccess',

@@ -22,7 +22,7 @@ from relais.site_content.folders import (
     written_at,
 )
 from relais.site_content.site import Site
-from relais.system.process import PIPE, Failed, start
+from relais.system.process import PIPE, Failed, find, start
 
 AT_FDCWD, RENAME_EXCHANGE = -100, 2
 
@@ -60,11 +60,11 @@ def is_written_to(version: str) -> bool:
 
 def find_younger(version: str, *words: str) -> list[str]:
     """Returns what is younger than the mark of the version."""
-    # Files that a program deletes meanwhile are no error.
-    find = start("find", version, "-ignore_readdir_race", "-cnewer", f"{version}.complete", *words, stdout=PIPE)
-    output = find.communicate()[0]
-    if find.returncode != 0:
-        raise Failed(f"{version} can't be read")
+    with explained(f"{version} can't be read"):
+        output = find(version, "-cnewer", f"{version}.complete", *words)
+        # `find` excuses whatever is missing. Without one of these two, its empty answer would be wrong.
+        os.lstat(version)
+        os.lstat(f"{version}.complete")
     return [os.fsdecode(path) for path in output.split(b"\0")[:-1]]
 
 
@@ -128,8 +128,8 @@ def split_off(site: Site, name: str) -> None:
     make(f"{copy}.new")
     unchanged = ("-type", "f", "!", "-cnewer", f"{version}.complete", "!", "-path", f"{version}/.htversion")
     tar = 'tar -c -C "$1" --no-recursion --null -T - | tar -x -C "$2"'
-    with start("find", version, *unchanged, "-printf", "%P\\0", stdout=PIPE) as find:
-        if start("sh", "-c", tar, "sh", version, f"{copy}.new", stdin=find.stdout).wait() != 0:
+    with start("find", version, *unchanged, "-printf", "%P\\0", stdout=PIPE) as listing:
+        if start("sh", "-c", tar, "sh", version, f"{copy}.new", stdin=listing.stdout).wait() != 0:
             raise Failed(f"{version} can't be copied")
     run_tool("sync", "-f", f"{copy}.new")
     note_unknown(site, name)
