@@ -9,7 +9,7 @@ import time
 from contextlib import suppress
 
 from relais.system.output import log
-from relais.system.process import run
+from relais.system.process import attempt, run
 
 OF_CLUSTER = re.compile(r"(relais.*|compose-.*|corosync.*|pacemaker|sbd|mariadb|patroni|postgresql.*)\.service")
 # One may just be making its last start.
@@ -38,4 +38,15 @@ def list_failed() -> list[str]:
         return []
     shown = run("systemctl", "show", "--property=Id,Type,UnitFileState", "--", *names, limit_s=30)
     units = (dict(re.findall(r"(?m)^(\w+)=(.*)$", each)) for each in shown.split("\n\n"))
-    return [each["Id"] for each in units if each.get("UnitFileState") == "enabled" and each.get("Type") != "oneshot"]
+    lasting = (each["Id"] for each in units if each.get("UnitFileState") == "enabled" and each.get("Type") != "oneshot")
+    return [unit for unit in lasting if not was_stopped(unit)]
+
+
+def was_stopped(unit: str) -> bool:
+    """One that answers `systemctl stop` with an error code has the same properties as one that has crashed.
+
+    But systemd logs each job, and a crash causes no job `stop`. Without a journal, the service counts as crashed.
+    """
+    jobs = ("_PID=1", f"UNIT={unit}", "JOB_TYPE=start", "JOB_TYPE=stop")
+    last = attempt("journalctl", "--boot", "--quiet", "--lines=1", "--output=json", *jobs, limit_s=30)
+    return re.search(r'"JOB_TYPE" *: *"stop"', last.text) is not None
