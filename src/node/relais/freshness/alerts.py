@@ -7,10 +7,10 @@ import os
 import re
 from contextlib import suppress
 
-from relais.freshness.notes import OF_OTHERS, OF_ROOT, read_or_nothing
+from relais.freshness.notes import OF_OTHERS, OF_ROOT
 from relais.freshness.overdue import is_wanted
 from relais.freshness.troubles import TABLES_UNKNOWN, Trouble
-from relais.system.files import write_file
+from relais.system.files import read_or_empty, write_file
 from relais.system.paths import PROGRAMS
 from relais.system.process import Failed, start
 
@@ -27,7 +27,7 @@ def send_alerts(troubles: list[Trouble]) -> None:
         os.chmod(OF_OTHERS, 0o1733)
     if not os.access(NOTIFY, os.X_OK):
         return
-    before = read_or_nothing(RECORD)
+    before = read_or_empty(RECORD)
     rows = (f"{line}\t\t".split("\t") for line in before.split("\n") if line)
     known = {key: (state, end) for key, state, end, *_ in rows}
     found = {trouble.key: trouble for trouble in troubles}

@@ -9,8 +9,8 @@ from collections.abc import Iterable
 from contextlib import suppress
 
 from relais.contracts.look_back import MachineRecord, MachineRecordBusiest
-from relais.freshness.notes import STATE, read_machine_time, read_or_nothing
-from relais.system.files import write_file
+from relais.freshness.notes import STATE, read_machine_time
+from relais.system.files import read_or_empty, write_file
 from relais.system.look_back import keep_record, minute_of
 
 FOLDER = f"{STATE}/look-back"
@@ -22,7 +22,7 @@ MOST_UNITS, MOST_TROUBLES = 3, 5
 def record_minute(troubles: Iterable[str]) -> None:
     now = time.time()
     try:
-        earlier_at, earlier = json.loads(read_or_nothing(EARLIER))
+        earlier_at, earlier = json.loads(read_or_empty(EARLIER))
     except ValueError:
         earlier_at, earlier = 0, {}
     # The timer also runs at a boot and after an apply. What it finds then says nothing of the minute before.
@@ -50,7 +50,7 @@ def record_minute(troubles: Iterable[str]) -> None:
 
 
 def read_number(path: str, before: str) -> float | None:
-    found = re.search(rf"{before} *(\d+\.?\d*)", read_or_nothing(path))
+    found = re.search(rf"{before} *(\d+\.?\d*)", read_or_empty(path))
     return float(found[1]) if found else None
 
 

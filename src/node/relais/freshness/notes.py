@@ -5,7 +5,7 @@ import re
 import time
 from contextlib import suppress
 
-from relais.system.files import read_text, write_file
+from relais.system.files import read_or_empty, write_file
 
 STATE = "/var/lib/relais"
 # The notes of root, as NAME, and those of other users, as UID.NAME.
@@ -37,13 +37,6 @@ def read_machine_time() -> tuple[str, int]:
 
     In a container both are those of its first process.
     """
-    boot, uptime, first = map(read_or_nothing, ("/proc/sys/kernel/random/boot_id", "/proc/uptime", "/proc/1/stat"))
+    boot, uptime, first = map(read_or_empty, ("/proc/sys/kernel/random/boot_id", "/proc/uptime", "/proc/1/stat"))
     began_s = int(first.rpartition(") ")[2].split(" ")[19]) / 100 if first else 0
     return f"{boot.strip()}/{began_s:.15g}", int(float(uptime.partition(" ")[0] or 0) - began_s)
-
-
-def read_or_nothing(path: str) -> str:
-    try:
-        return read_text(path)
-    except OSError:
-        return ""

@@ -7,9 +7,9 @@ import re
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from relais.freshness.notes import STATE, read_or_nothing
+from relais.freshness.notes import STATE
 from relais.freshness.overdue import find_overdue
-from relais.system.files import write_file
+from relais.system.files import read_or_empty, write_file
 from relais.system.locks import is_worked_on
 from relais.system.paths import DATABASE, PROGRAMS, SETUP, VISITORS, address_started, server_state
 from relais.system.process import Failed, attempt
@@ -31,15 +31,15 @@ class Trouble(NamedTuple):
 
 
 def find_troubles() -> Iterator[Trouble]:
-    host = read_or_nothing("/proc/sys/kernel/hostname").partition("\n")[0]
+    host = read_or_empty("/proc/sys/kernel/hostname").partition("\n")[0]
     for name, _, _, what, _ in find_overdue():
         yield Trouble(name, f"{what} on {host} is late. {MORE}", f"{what} on {host} works again.")
     for mount, why in sorted(find_full_disks().items()):
         alert = f"The disk of {host} is full at {mount}: {why}. {MORE}"
         yield Trouble(f"disk {mount}", alert, f"The disk of {host} has room again at {mount}.")
-    for path in filter(os.path.exists, read_or_nothing(f"{STATE}/set-aside").split("\n")):
+    for path in filter(os.path.exists, read_or_empty(f"{STATE}/set-aside").split("\n")):
         yield Trouble(f"kept {path}", f"{host} has set data aside in {path}. {MORE}")
-    for site in read_or_nothing(os.environ.get("RELAIS_TROUBLE", f"{VISITORS}/trouble")).split():
+    for site in read_or_empty(os.environ.get("RELAIS_TROUBLE", f"{VISITORS}/trouble")).split():
         end = f"No further requests to {site} have failed. If it has few visitors, try it yourself."
         yield Trouble(f"visitors {site}", f"Visitors of {site} are not all served on {host}. {MORE}", end)
     if has_lost_rules():
@@ -56,10 +56,10 @@ def find_troubles() -> Iterator[Trouble]:
 
 def find_takeover_troubles(host: str) -> Iterator[Trouble]:
     """By the files of the health checks: websites/health/watch.py. A node in standby has none."""
-    uptime_s = float(read_or_nothing("/proc/uptime").partition(" ")[0] or 0)
+    uptime_s = float(read_or_empty("/proc/uptime").partition(" ")[0] or 0)
     has_visitors = bool(glob.glob(address_started("*")))
     for path in sorted(glob.glob(server_state("*-ready.seen"))):
-        last = re.match(r" *(\d+) +(\w+) +(\d+) ", read_or_nothing(path))
+        last = re.match(r" *(\d+) +(\w+) +(\d+) ", read_or_empty(path))
         if not last or uptime_s - int(last[1]) > 10 or is_worked_on():
             continue
         name = path.removeprefix(server_state("")).removesuffix("-ready.seen")
@@ -68,7 +68,7 @@ def find_takeover_troubles(host: str) -> Iterator[Trouble]:
         if not is_excused and uptime_s - int(last[3]) > UNFIT_S and not has_visitors:
             alert = f"{host} could not take over: {name} does not answer there as expected. {MORE}"
             yield Trouble(f"unfit {name}", alert, f"{name} answers on {host} again.")
-        answers = read_or_nothing(f"{path.removesuffix('.seen')}.answers")
+        answers = read_or_empty(f"{path.removesuffix('.seen')}.answers")
         for node, site in re.findall(r"(?m)^refused \d+ (\S+) \w+://([^/\s]+)", answers):
             alert = f"{node} refuses visitors of {site}, whom {host} serves. {MORE}"
             yield Trouble(f"refused {node} {site}", alert, f"{node} and {host} no longer differ for {site}.")
@@ -77,7 +77,7 @@ def find_takeover_troubles(host: str) -> Iterator[Trouble]:
 def find_drift(host: str) -> Iterator[Trouble]:
     """The list is out of date on a node that has lost the address."""
     if glob.glob(address_started("*")):
-        for node, left in json.loads(read_or_nothing(f"{SETUP}/left") or "{}").items():
+        for node, left in json.loads(read_or_empty(f"{SETUP}/left") or "{}").items():
             alert = f"{node} has not taken changes that were made on {host}, such as {left[0]['keys'][0]}. {MORE}"
             yield Trouble(f"drift {node}", alert)
 
@@ -106,7 +106,7 @@ def find_unlogged_tables(host: str) -> Iterator[Trouble]:
 
     A move ends this trouble here and begins it on the other node, so its end gets no alert.
     """
-    report = read_or_nothing(os.environ.get("RELAIS_POSTGRESQL_REPORT", f"{DATABASE}/closer.json"))
+    report = read_or_empty(os.environ.get("RELAIS_POSTGRESQL_REPORT", f"{DATABASE}/closer.json"))
     if '"unlogged ' not in report:
         return
     needs = (re.match(r'unlogged ((?:"[^"]*")+|\S+) (.+)', each) for each in json.loads(report).get("needs", []))
@@ -143,7 +143,7 @@ def find_full_disks() -> dict[str, str]:
 
 def list_mount_points() -> Iterator[str]:
     """proc(5). Those of containers are the host's again. The same as src/work/status/queries/disk-rooms.pl."""
-    for mount, kind, options in re.findall(r"(?am)^\S+ (\S+) (\S+) (\S+)", read_or_nothing("/proc/mounts")):
+    for mount, kind, options in re.findall(r"(?am)^\S+ (\S+) (\S+) (\S+)", read_or_empty("/proc/mounts")):
         is_ignored = re.search(r"^/(dev|run|sys|proc|boot)(/|$)|/containers?/|/docker/", mount)
         if kind in DISK_TYPES and not is_ignored and not re.match(r"ro\b", options):
             yield re.sub(r"\\([0-7]{3})", lambda code: chr(int(code[1], 8)), mount)
@@ -161,7 +161,7 @@ def has_lost_rules() -> bool:
     if not has_worked:
         return False
     rules = {line.strip() for line in ruleset.split("\n") if 'comment "relais"' in line}
-    noted_at, *before = read_or_nothing(f"{STATE}/firewall-rules").rstrip("\n").split("\n")
+    noted_at, *before = read_or_empty(f"{STATE}/firewall-rules").rstrip("\n").split("\n")
     if noted_at != applied_at:
         write_file(f"{STATE}/firewall-rules", "".join(f"{line}\n" for line in (applied_at, *sorted(rules))))
         return False

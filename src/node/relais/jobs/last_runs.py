@@ -11,9 +11,9 @@ import os
 import sys
 import time
 
-from relais.jobs.machine import changed_at, discard, read_or_empty
+from relais.jobs.machine import changed_at, discard
 from relais.jobs.record import RECORDS, parse_record
-from relais.system.files import write_file
+from relais.system.files import read_or_empty, write_file
 from relais.system.paths import JOBS
 
 

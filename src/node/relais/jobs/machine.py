@@ -10,7 +10,7 @@ import time
 from contextlib import suppress
 
 from relais.system import paths
-from relais.system.files import read_text
+from relais.system.files import read_or_empty
 from relais.system.process import DEVNULL, PIPE, Failed, Stream, start
 
 RINGS = "/var/lib/corosync/ringid_*"
@@ -22,13 +22,6 @@ def node_name() -> str:
 
 def uptime_s() -> float:
     return time.clock_gettime(time.CLOCK_BOOTTIME)
-
-
-def read_or_empty(path: str) -> str:
-    try:
-        return read_text(path)
-    except OSError:
-        return ""
 
 
 def discard(path: str) -> bool:

@@ -9,6 +9,7 @@ from relais.jobs.machine import ask, call, discard, node_name, read_ring, uptime
 from relais.jobs.record import Record, Run, now, to_number
 from relais.jobs.service import Service, is_behind
 from relais.jobs.times import should_run
+from relais.system.files import read_or_empty
 from relais.system.output import report
 from relais.system.paths import PROGRAMS
 
@@ -99,7 +100,7 @@ def note_proof(service: Service, ring: str) -> None:
 
 
 def is_proven(service: Service, ring: str) -> bool:
-    at, _, proven = machine.read_or_empty(service.mark("ring")).partition(" ")
+    at, _, proven = read_or_empty(service.mark("ring")).partition(" ")
     return at != "" and proven == ring and abs(now() - to_number(at)) < 15
 
 

@@ -6,10 +6,10 @@ from collections.abc import Callable, Iterable
 from contextlib import AbstractContextManager, suppress
 
 from relais.contracts.jobs import Job, Settings
-from relais.jobs.machine import ask, node_name, read_or_empty, read_values, set_value
+from relais.jobs.machine import ask, node_name, read_values, set_value
 from relais.jobs.record import RECORDS, Record, merge, parse_record, to_number
 from relais.system import paths
-from relais.system.files import read_json, sync_path, write_file
+from relais.system.files import read_json, read_or_empty, sync_path, write_file
 from relais.system.locks import locked
 
 SETTINGS = "/etc/relais/jobs.json"

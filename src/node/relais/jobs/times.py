@@ -7,10 +7,11 @@ import os
 import re
 
 from relais.contracts.jobs import Job
-from relais.jobs.machine import ask, changed_at, read_or_empty
+from relais.jobs.machine import ask, changed_at
 from relais.jobs.record import Run, now, to_number
 from relais.jobs.service import Service
 from relais.system import paths
+from relais.system.files import read_or_empty
 
 UNITS = "/etc/systemd/system"
 

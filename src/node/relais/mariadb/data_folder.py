@@ -8,8 +8,9 @@ import re
 from typing import NamedTuple
 
 from relais.clients.mariadb_tables import SYSTEM_DATABASES, Table, list_names, list_unsafe
-from relais.mariadb.machine import find, find_all, modified_at, output_of, read, read_link, stat
+from relais.mariadb.machine import find, find_all, modified_at, output_of, read, stat
 from relais.mariadb.unit import PRINT_OPTIONS, UNIT, is_started_as_member, read_property, this_start
+from relais.system.files import read_link
 from relais.system.process import Failed, attempt
 
 USUAL_FOLDER = "/var/lib/mysql"

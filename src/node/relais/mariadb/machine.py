@@ -74,13 +74,6 @@ def first_line(path: str) -> str | None:
     return text.partition("\n")[0] if text else None
 
 
-def read_link(path: str) -> str:
-    try:
-        return os.readlink(path)
-    except OSError:
-        return ""
-
-
 def stat(path: str) -> os.stat_result | None:
     try:
         return os.stat(path)

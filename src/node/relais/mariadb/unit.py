@@ -9,9 +9,9 @@ from relais.mariadb.machine import (
     note,
     output_of,
     read,
-    read_link,
 )
 from relais.mariadb.places import CONFIGURATION, LEAVING, STARTED
+from relais.system.files import read_link
 
 UNIT = "mariadb.service"
 PRINT_OPTIONS = ("my_print_defaults", "--mysqld", "galera")

@@ -4,6 +4,7 @@ import os
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 
+from relais.system.files import read_link
 from relais.system.process import Failed, start
 
 
@@ -97,13 +98,6 @@ def write_lines(path: str, *lines: str) -> None:
         file.flush()
         os.fsync(file.fileno())
     move(draft, path)
-
-
-def read_link(path: str) -> str:
-    try:
-        return os.readlink(path)
-    except OSError:
-        return ""
 
 
 def make_link(path: str, to: str) -> None:

@@ -18,8 +18,9 @@ import re
 import time
 from contextlib import suppress
 
-from relais.site_content.folders import make, read_link, write_lines
+from relais.site_content.folders import make, write_lines
 from relais.site_content.live import Live
+from relais.system.files import read_link
 
 
 class Site:

@@ -5,7 +5,8 @@ import os
 import re
 
 from relais.clients.mariadb import run_sql
-from relais.sizes.machine import NOTICE, ROOT, put, read, read_output
+from relais.sizes.machine import NOTICE, ROOT, put, read_output
+from relais.system.files import read_or_empty
 from relais.system.output import report
 from relais.system.process import succeeds
 
@@ -15,7 +16,8 @@ MARIADB_FILE = f"{ROOT}/etc/mysql/conf.d/relais-sizes.cnf"
 # ---- PostgreSQL ----
 def write_postgresql(buffers_mb: int) -> None:
     """The server that Patroni runs reads it at its next start."""
-    found = re.search(r"^PATRONI_POSTGRESQL_CONFIG_DIR=(.+)$", read(f"{ROOT}/etc/relais/database/patroni.env"), re.M)
+    environment = read_or_empty(f"{ROOT}/etc/relais/database/patroni.env")
+    found = re.search(r"^PATRONI_POSTGRESQL_CONFIG_DIR=(.+)$", environment, re.M)
     if not found or not os.path.exists(f"{ROOT}{found[1]}/conf.d"):
         return
     folder, user = ROOT + found[1], os.geteuid()
@@ -34,7 +36,7 @@ def has_own_buffers(folder: str) -> bool:
     return any(
         value != "128MB"
         for path in (f"{folder}/postgresql.base.conf", *included, f"{folder}/postgresql.conf")
-        for value in re.findall(r"^\s*shared_buffers\s*=?\s*'?([\w ]*\w)", read(path), re.M | re.I | re.A)
+        for value in re.findall(r"^\s*shared_buffers\s*=?\s*'?([\w ]*\w)", read_or_empty(path), re.M | re.I | re.A)
     )
 
 
@@ -53,7 +55,7 @@ def write_mariadb(buffers_mb: int, connections: int) -> None:
 def list_own_options() -> set[str]:
     """Returns the names of those that relais has not set. Debian sets no sizes."""
     options = read_output("my_print_defaults", "--mysqld").split("\n")
-    for ours in set(re.findall(r"^\w+=.*$", read(MARIADB_FILE), re.M)):
+    for ours in set(re.findall(r"^\w+=.*$", read_or_empty(MARIADB_FILE), re.M)):
         if f"--{ours}" in options:
             options.remove(f"--{ours}")
     found = (re.match(r"--(?:loose[-_])?([\w-]+)=\S", option) for option in options)
@@ -64,7 +66,7 @@ def grow_mariadb() -> None:
     """Sizes only grow: a buffer pool that shrinks can hold up all statements. The next start has the exact ones."""
     if not succeeds("systemctl", "is-active", "--quiet", "mariadb.service"):
         return
-    for name, size in sorted(dict(re.findall(r"^(\w+)=(\w+)$", read(MARIADB_FILE), re.M | re.A)).items()):
+    for name, size in sorted(dict(re.findall(r"^(\w+)=(\w+)$", read_or_empty(MARIADB_FILE), re.M | re.A)).items()):
         value = int(size[:-1]) << 20 if re.fullmatch("[0-9]+M", size) else size
         is_smaller = f"SELECT @@GLOBAL.{name} < {value}"
         if "1" in run_sql(is_smaller).output.split("\n"):

@@ -14,7 +14,8 @@ import sys
 from contextlib import suppress
 
 from relais.sizes import databases, php, workers
-from relais.sizes.machine import ROOT, delete, put, read
+from relais.sizes.machine import ROOT, delete, put
+from relais.system.files import read_or_empty
 from relais.system.output import log
 from relais.system.paths import SIZES_UNFINISHED
 from relais.system.process import start
@@ -61,7 +62,7 @@ def set_sizes(lines: list[str]) -> None:
 
 
 def write_all() -> None:
-    stored: dict[str, str] = dict(re.findall(r"^(\S+) (\S+)$", read(STORED), re.M))
+    stored: dict[str, str] = dict(re.findall(r"^(\S+) (\S+)$", read_or_empty(STORED), re.M))
     sizes = {name: int(value) for name, value in stored.items() if value.isdecimal()}
     # A machine that was made smaller has Debian's sizes until the next apply.
     if read_memory_mb() < 0.7 * sizes.get("memory", 0):
@@ -72,5 +73,5 @@ def write_all() -> None:
 
 
 def read_memory_mb() -> int:
-    found = re.search(r"^MemTotal:\s*(\d+)", read(f"{ROOT}/proc/meminfo"), re.M)
+    found = re.search(r"^MemTotal:\s*(\d+)", read_or_empty(f"{ROOT}/proc/meminfo"), re.M)
     return int(found[1]) // 1024 if found else 0

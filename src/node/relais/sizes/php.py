@@ -5,7 +5,8 @@ import os
 import re
 from contextlib import suppress
 
-from relais.sizes.machine import NOTICE, ROOT, delete, put, read
+from relais.sizes.machine import NOTICE, ROOT, delete, put
+from relais.system.files import read_or_empty
 from relais.system.output import log
 from relais.system.process import succeeds
 
@@ -42,7 +43,7 @@ def find_version() -> str | None:
     link = ""
     with suppress(OSError):
         link = os.readlink(f"{ROOT}/etc/alternatives/php-fpm.sock")
-    is_chosen = read(f"{ROOT}/var/lib/dpkg/alternatives/php-fpm.sock").startswith("manual")
+    is_chosen = read_or_empty(f"{ROOT}/var/lib/dpkg/alternatives/php-fpm.sock").startswith("manual")
     enabled = f"{ROOT}/etc/systemd/system/multi-user.target.wants"
     for each in installed:
         if f"php{each}-fpm" in link or (not is_chosen and os.path.islink(f"{enabled}/php{each}-fpm.service")):
@@ -60,7 +61,7 @@ def read_settings(version: str) -> Settings:
         if path in done:
             return
         done.add(path)
-        for line in read(path).split("\n"):
+        for line in read_or_empty(path).split("\n"):
             if heading := re.match(r"\s*\[([^\]]+)\]", line, re.A):
                 section = heading[1].lower()
             elif setting := re.fullmatch(r"""\s*([\w.]+)\s*=\s*["']?([^;"']*?)\s*(?:[;"'].*)?""", line, re.A):
@@ -117,7 +118,7 @@ def make_pool(version: str, workers: int) -> str:
 
 def copy_drop_in(version: str) -> None:
     """An apply brings the drop-ins for Debian's versions. Another version gets a copy."""
-    if text := read(drop_in("8.4")):
+    if text := read_or_empty(drop_in("8.4")):
         with suppress(OSError):
             os.mkdir(os.path.dirname(drop_in(version)), 0o755)
         put(drop_in(version), re.sub(r"before-php \S+", f"before-php {version}", text, count=1))

@@ -9,7 +9,8 @@ from contextlib import suppress
 from signal import SIGCONT, SIGQUIT, SIGSTOP
 
 from relais.sizes import php
-from relais.sizes.machine import ROOT, read, read_output
+from relais.sizes.machine import ROOT, read_output
+from relais.system.files import read_link, read_or_empty
 from relais.system.process import PIPE, Options, start
 
 # It continues the master when its input ends, also if this program is killed.
@@ -91,7 +92,7 @@ def list_sockets(version: str) -> set[str]:
 
 def list_requests(sockets: set[str]) -> set[str]:
     """Returns their inodes. proc_net(5): the state 03 is "connected", and the inode 0 is not accepted yet."""
-    connections = re.findall(r" 03 +([1-9]\d*) (\S+)$", read("/proc/net/unix"), re.M | re.A)
+    connections = re.findall(r" 03 +([1-9]\d*) (\S+)$", read_or_empty("/proc/net/unix"), re.M | re.A)
     return {inode for inode, path in connections if path in sockets}
 
 
@@ -114,13 +115,7 @@ def read_state(pid: int) -> str:
 
 def read_stat(pid: int) -> list[str]:
     """Returns the fields after the name: proc_pid_stat(5)."""
-    return read(f"/proc/{pid}/stat").rpartition(") ")[2].split()
-
-
-def read_link(path: str) -> str:
-    with suppress(OSError):
-        return os.readlink(path)
-    return ""
+    return read_or_empty(f"/proc/{pid}/stat").rpartition(") ")[2].split()
 
 
 def send(pid: int, number: int) -> None:

@@ -18,6 +18,22 @@ def read_text(path: Path) -> str:
         return ""
 
 
+def read_or_empty(path: Path) -> str:
+    """Returns nothing for any file that can't be read."""
+    try:
+        return read_text(path)
+    except OSError:
+        return ""
+
+
+def read_link(path: Path) -> str:
+    """Returns nothing for anything but a link that can be read."""
+    try:
+        return os.readlink(path)
+    except OSError:
+        return ""
+
+
 def read_json(path: Path, default: Any = None) -> Any:
     """Returns the default for a missing or empty file. Raises ValueError for a damaged one."""
     text = read_text(path)
