@@ -34,17 +34,13 @@ export const readControllerContent = async (
   { cwd }: Pick<ActionEnvironment, 'cwd'>,
   versions?: ReadonlyMap<string, string>,
 ): Promise<ReadContent> => {
-  const file = path.resolve(cwd, config.file);
-  const programs = new Map(programsOf(config));
-  const [ofSite, ofProgram] = await namedFor(config);
-  const shown = shownFolders(config);
+  const namedBy = await describeFolders(config, cwd);
   const [folders, texts] = await Promise.all([
     readAll(foldersOf(config), (root, place) =>
-      readFolder(root, {
-        file,
-        place,
-        ...(programs.has(root) ? ofProgram : { ...ofSite, shown: shown.get(root) }),
-      }).then((folder) => ({ ...folder, digest: versions?.get(root) ?? folder.digest })),
+      readFolder(root, namedBy(root, place)).then((folder) => ({
+        ...folder,
+        digest: versions?.get(root) ?? folder.digest,
+      })),
     ),
     readAll(filesOf(config), readText),
   ]);
@@ -60,18 +56,22 @@ export const checkControllerContent = async (
   config: ClusterConfig,
   { cwd }: Pick<ActionEnvironment, 'cwd'>,
 ): Promise<Pick<ReadContent, 'content' | 'diagnostics'>> => {
-  const file = path.resolve(cwd, config.file);
-  const programs = new Map(programsOf(config));
-  const [ofSite, ofProgram] = await namedFor(config);
-  const shown = shownFolders(config);
+  const namedBy = await describeFolders(config, cwd);
   const [folders, texts] = await Promise.all([
-    readAll(foldersOf(config), (root, place) =>
-      listFolder(root, { file, place, ...(programs.has(root) ? ofProgram : { ...ofSite, shown: shown.get(root) }) }),
-    ),
+    readAll(foldersOf(config), (root, place) => listFolder(root, namedBy(root, place))),
     readAll(filesOf(config), readText),
   ]);
   const content = await contentOf(folders, texts);
   return { content, diagnostics: await faultsIn(config, folders, texts, content) };
+};
+
+const describeFolders = async (config: ClusterConfig, cwd: string) => {
+  const file = path.resolve(cwd, config.file);
+  const programs = new Map(programsOf(config));
+  const [ofSite, ofProgram] = await namedFor(config);
+  const shown = shownFolders(config);
+  return (root: string, place: Place): NamedBy =>
+    programs.has(root) ? { file, place, ...ofProgram } : { file, place, ...ofSite, shown: shown.get(root) };
 };
 
 /** Names files that must not be copied with a site's or program's folder, such as keys. A program may read its own unit and environment. */
