@@ -7,8 +7,9 @@ import { configFor } from '../../../test/support/sample-cluster.ts';
 import { skipWaits } from '../../../test/support/skip-waits.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
 import { StepFailed } from '../../progress/run-step.ts';
+import type { DrillOutcome } from './cause-fault.ts';
 import type { Drill } from './drill.ts';
-import { type DrillOutcome, runDrill } from './run-drill.ts';
+import { runDrill } from './run-drill.ts';
 
 const healthy = JSON.parse(
   readFileSync(join(import.meta.dirname, '../../work/status/recorded/healthy.fixture.json'), 'utf8'),
