@@ -5,7 +5,7 @@ import type { ClusterConfig, NodeConfig, SshConfig } from '../config/cluster-con
 import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
 import type { Host, HostError, HostErrorReason } from '../hosts/host.ts';
 import { openHosts } from '../hosts/open-hosts.ts';
-import type { RemovedNode } from '../plan/removed-nodes.ts';
+import type { RemovedNode } from '../plan/removed-members.ts';
 import { askHosts, mergeHistory, readRecord } from '../work/history/list-history.ts';
 import type { ActionEnvironment } from './action-context.ts';
 import { hostFault } from './open-hosts.ts';

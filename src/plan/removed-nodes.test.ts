@@ -6,7 +6,8 @@ import { compare } from './compare.ts';
 import { corosyncHeader } from './corosync-members.ts';
 import type { Observed, ObservedNode } from './observed.ts';
 import { nothingApplied } from './record/applied.ts';
-import { nodesTakingPart, planRemoval, removalStep } from './removed-nodes.ts';
+import { nodesTakingPart } from './removed-members.ts';
+import { planRemoval, removalStep } from './removed-nodes.ts';
 
 const { config } = readConfig('cluster: c\nnodes: { one: 192.0.2.1 }\nfencing: none\nservices: {}\n', 'relais.yaml');
 

@@ -7,17 +7,16 @@ import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
 import { qdeviceUnit, sbdUnit } from '../facts/cluster-units.ts';
 import { authkeyPath, corosyncConfFile } from '../facts/corosync.ts';
 import { appliedFile, historyFolder, leftMark } from '../facts/last-apply.ts';
-import { attributeOf, elementOf, elementsOf } from '../formats/xml/element.ts';
-import { parseXml } from '../formats/xml/parse-xml.ts';
 import { enginesOf } from '../subjects/database-engines.ts';
 import { inventoryOf, standaloneParts } from '../subjects/subject-list.ts';
-import type { Comparison, FoundCluster } from './compare.ts';
-import { corosyncMembers, type Member, ownership } from './corosync-members.ts';
+import type { Comparison } from './compare.ts';
+import { ownership } from './corosync-members.ts';
 import type { Change } from './element-kind.ts';
 import { goneChanges } from './gone-changes.ts';
 import { nothingStays } from './gone-sites.ts';
 import type { LiveCib } from './live-cib.ts';
 import type { Observed, ObservedNode } from './observed.ts';
+import { nodesTakingPart, type RemovedNode, removedMembers } from './removed-members.ts';
 import type { BackupTarget, Step } from './step.ts';
 
 interface Leave {
@@ -278,52 +277,3 @@ const forgetRecord = (config: ClusterConfig, name: string): Step => ({
   backupTargets: [path(appliedFile)],
   origin: config.place,
 });
-
-export interface RemovedNode extends Omit<Member, 'address'> {
-  /** The address of link 0, if corosync.conf still has it. */
-  readonly address?: string;
-}
-
-/** Returns the removed members, because an apply must also connect to them. */
-export const removedMembers = (
-  config: ClusterConfig,
-  observed: Observed,
-  cluster: FoundCluster,
-): readonly RemovedNode[] => {
-  const named = new Set(config.nodes.map(({ name }) => name));
-  const members = [...cluster.members.values()].filter(({ name }) => !named.has(name));
-  const left = leftBehind(config, observed, cluster).filter(({ name }) => members.every((one) => one.name !== name));
-  return [...members, ...left];
-};
-
-/**
- * Finds nodes that an interrupted apply has left in the cluster. Only if relais wrote corosync.conf, because in others members may have
- * no names.
- */
-const leftBehind = (
-  config: ClusterConfig,
-  observed: Observed,
-  { live, owners }: FoundCluster,
-): readonly RemovedNode[] => {
-  const conf = live && observed.get(live.node)?.corosyncConf;
-  if (live === undefined || conf === undefined || owners.get(live.node)?.kind !== 'ours') return [];
-  const members = corosyncMembers(conf);
-  const named = new Set([...config.nodes, ...members].map(({ name }) => name));
-  const ids = new Set(members.map(({ nodeid }) => nodeid));
-  const active = new Set(live.state === 'running' ? nodesTakingPart(live.text) : []);
-  return live.cib.configuration.nodes.flatMap(({ id, uname = '', type = 'member' }) =>
-    type !== 'member' || uname === '' || named.has(uname) || ids.has(Number(id)) || active.has(uname)
-      ? []
-      : [{ name: uname, nodeid: Number(id) }],
-  );
-};
-
-/**
- * Returns the names of the nodes that are members of Corosync according to the CIB's status.
- * `in_ccm` is "true", or since 2.1.8 the time of joining. Otherwise it is "false" or "0".
- */
-export const nodesTakingPart = (text: string): readonly string[] =>
-  elementsOf(elementOf(parseXml(text, 'cib').root, 'status'), 'node_state').flatMap((state) => {
-    const uname = attributeOf(state, 'uname');
-    return uname !== undefined && /^(?:true|[1-9]\d*)$/.test(attributeOf(state, 'in_ccm') ?? '') ? [uname] : [];
-  });
