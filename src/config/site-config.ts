@@ -99,3 +99,7 @@ export interface ExpectedPage {
 /** Its program runs only on the node with the address. */
 export const isOnOneNode = ({ stack, once }: Pick<SiteConfig, 'stack' | 'once'>): boolean =>
   (stack ?? once) !== undefined;
+
+/** The admin's own configuration may run one, too. */
+export const runsProgram = ({ php, program, proxy, stack }: SiteConfig): boolean =>
+  (php ?? program ?? proxy ?? stack) !== undefined;

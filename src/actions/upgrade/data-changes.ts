@@ -6,10 +6,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 import * as z from 'zod';
 import { command, script, withStdin } from '../../command/command.ts';
 import { sentProgram } from '../../command/node-package.ts';
-import { runPaths } from '../../command/run-paths.ts';
 import { pagesOf } from '../../config/pages.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
-import { upgradeMark } from '../../facts/packages.ts';
 import { firstOf } from '../../facts/setup/setup.ts';
 import type { Host } from '../../hosts/host.ts';
 import { startDeadline } from '../../hosts/slowness.ts';
@@ -17,6 +15,7 @@ import { runStep, StepFailed } from '../../progress/run-step.ts';
 import { askAsHealthCheck } from '../../work/status/observe-status.ts';
 import type { ActionContext } from '../action-context.ts';
 import { hostOf, lookAgain, mustRun, type WorkContext } from '../planned-work/work-step.ts';
+import { close, mustHavePage, mustShowPage, open } from './maintenance-page.ts';
 import { download, runApt, upgradeInPlace } from './packages.ts';
 import {
   backUpDatabases,
@@ -39,17 +38,6 @@ export const changesText = (changes: readonly DataChange[]): string => {
   return firstOf([...new Set(sorted.map(changeText))], 4);
 };
 
-/** tmpfiles.d(5) sets the mark again after a power cut, which may leave the data half changed. */
-const atBoot = '/etc/tmpfiles.d/zz-relais-upgrade.conf';
-
-/** Requests that are under way get some seconds. */
-export const close = script(
-  `printf 'd %s 0755\\nf %s 0644\\n' "$2" "$3" >"$1" && sync "$1" /etc/tmpfiles.d && systemd-tmpfiles --create "$1" && sleep 3`,
-  ...[atBoot, runPaths.behind, upgradeMark],
-);
-
-export const open = script('rm -f "$1" && sync /etc/tmpfiles.d && rm -f "$2"', atBoot, upgradeMark);
-
 /** Their restart would refuse the visitors, who should get the page. They are upgraded in standby. */
 const isWebServer = (name: string): boolean => /^(apache2|nginx|libnginx-mod|haproxy)\b/.test(name);
 
@@ -66,13 +54,21 @@ export const changeData = async (
 ): Promise<{ readonly point: RestorePoint; readonly closedMs: number }> => {
   const [host, names] = [hostOf(on, node), applications.filter((name) => !isWebServer(name))];
   await mustServeAlone(node, on);
+  // Data that may be half changed stay behind the page, and only the rest of the upgrade repairs them.
+  const isFirstTry = before.migrated === undefined;
+  if (isFirstTry) await mustHavePage(host, on, context);
   await runApt(host, `download the packages on ${node}`, download(names), failedOn(node), on);
   context.leaves?.(`Visitors get a maintenance page. To continue: relais upgrade`);
   const beganMs = performance.now();
-  await runStep(on.report, { id: 'close', title: `show a maintenance page, to change ${changesText(changes)}` }, () =>
-    mustRun(host, close),
+  await runStep(
+    on.report,
+    { id: 'close', title: `show a maintenance page, to change ${changesText(changes)}` },
+    async () => {
+      await mustRun(host, close);
+      if (isFirstTry) await mustShowPage(host, on);
+    },
   );
-  const point = before.migrated ? before : await keepData(host, changes, before, on, context);
+  const point = isFirstTry ? await keepData(host, changes, before, on, context) : before;
   const what = names.length === 0 ? 'finish the upgrade' : `upgrade ${countOf(names)}`;
   await runApt(host, `${what} on ${node}, with the data`, upgradeInPlace(names), failedOn(node), on);
   await startApplications([host], on, context);

@@ -20,7 +20,8 @@ import {
   type WorkOutcome,
 } from '../planned-work/work-step.ts';
 import { restoreBackup } from '../restore-backup.ts';
-import { close, forgetChanges, open, startApplications } from './data-changes.ts';
+import { forgetChanges, startApplications } from './data-changes.ts';
+import { close, open } from './maintenance-page.ts';
 import { downgrade, runApt } from './packages.ts';
 import { listReplaced, mustKeep, type RestorePoint, readPoint, sqliteFolder, writePoint } from './restore-point.ts';
 import { bringBack, type Locked, underLock } from './upgrade.ts';

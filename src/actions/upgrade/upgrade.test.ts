@@ -3,9 +3,12 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { recordedConfig } from '../../../test/status-of-recording.ts';
+import { recordedConfig, servedBy } from '../../../test/status-of-recording.ts';
 import { aCluster, installs } from '../../../test/support/cluster-for-work.ts';
 import type { CommandResult } from '../../command/command.ts';
+import { desiredState } from '../../plan/desired.ts';
+import { textOf } from '../../plan/element.ts';
+import { withoutContent } from '../../subjects/service-kind.ts';
 import { predictUpgrade } from './predict-upgrade.ts';
 import { changesFile, pointFolder } from './restore-point.ts';
 import { carryOutUpgrade } from './upgrade.ts';
@@ -100,6 +103,8 @@ const withMigration = () => {
     if (line.includes('sqlite_copies')) return { stdout: '[]' };
     return line.startsWith('curl') ? { stdout: '200 1 0.1  ' } : outdated(line);
   });
+  for (const each of desiredState(recordedConfig(), withoutContent).nodes.get('lan-master')?.values() ?? [])
+    if (each.kind === 'file') cluster.files.set(`lan-master:${each.path}`, textOf(each));
   return cluster;
 };
 
@@ -114,6 +119,27 @@ test('the data are changed once, behind the maintenance page, before the upgrade
   expect(JSON.parse(files.get(`lan-slave:${pointFolder}/point.json`) ?? '')).toMatchObject({
     ...{ state: 'finished', migrated: { node: 'lan-master', databases: [{ engine: 'mariadb', name: 'tix' }] } },
   });
+});
+
+const withoutPage = { result: { outcome: 'failed', diagnostics: [{ code: 'upgrade/no-maintenance-page' }] } };
+
+test('the data stay as they are if the last apply has not brought the maintenance page', async () => {
+  const { done, context, files } = withMigration();
+  for (const [name, text] of files) files.set(name, text.replaceAll('behind/upgrade', 'behind/files'));
+  expect(await carryOutUpgrade(recordedConfig(), {}, context)).toMatchObject(withoutPage);
+  expect(done.filter((each) => !each.startsWith('lock'))).toEqual(['standby on', 'packages of lan-slave']);
+});
+
+test.each([
+  [503, { result: { outcome: 'done' } }, ['page on', 'data of lan-master', 'page off']],
+  [200, withoutPage, ['page on', 'page off']],
+])('the data are changed only if visitors of a program get the maintenance page: %i', async (status, end, steps) => {
+  const { done, context } = withMigration();
+  const config = recordedConfig();
+  Object.assign(config.services[0]?.server?.sites[0] ?? {}, { proxy: 'http://127.0.0.1:3000' });
+  const askPage = async () => ({ ...servedBy('lan-master'), status: done.at(-1) === 'page on' ? status : 200 });
+  expect(await carryOutUpgrade(config, {}, { ...context, askPage })).toMatchObject(end);
+  expect(done.filter((each) => /^(page|data)/.test(each))).toEqual(steps);
 });
 
 test('no maintenance page is shown unasked', async () => {

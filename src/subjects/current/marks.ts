@@ -3,7 +3,7 @@
 import { runPaths } from '../../command/run-paths.ts';
 import { writtenFoldersOf } from '../../config/mirrored-folders.ts';
 import type { Served } from '../../config/served.ts';
-import type { SiteConfig } from '../../config/site-config.ts';
+import { runsProgram, type SiteConfig } from '../../config/site-config.ts';
 import { servesUploads } from '../hand-over/gates.ts';
 import { isVisitor } from '../visitors/servers.ts';
 
@@ -11,9 +11,6 @@ export const marksFolder = runPaths.behind;
 
 /** `files` also stands for sessions, Valkey and the record of jobs. The watcher of each database writes its own, and so does a service's volume. */
 export type Mark = 'files' | 'upgrade' | 'mariadb' | 'postgresql' | `volume-${string}`;
-
-const runsProgram = ({ php, program, proxy, stack }: SiteConfig): boolean =>
-  (php ?? program ?? proxy ?? stack) !== undefined;
 
 /** Only a site with its own account is known to use no other database than its own. */
 const marksOfPrograms = (service: Served, site: SiteConfig): readonly Mark[] => {
