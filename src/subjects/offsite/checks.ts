@@ -3,8 +3,9 @@
 import { type Check, linkOfNetwork } from '../../checks/check.ts';
 import { script, withTimeout } from '../../command/command.ts';
 import { writtenFoldersOf } from '../../config/mirrored-folders.ts';
-import { fault, note } from '../../diagnostic/diagnostic.ts';
+import { fault, note, warning } from '../../diagnostic/diagnostic.ts';
 import { parseIp } from '../../net/ip.ts';
+import { joinNames } from '../../plan/impact/impact.ts';
 import { sizeText } from '../database/backups/backups-status.ts';
 import { storeHome } from './arbiter-store.ts';
 
@@ -70,5 +71,34 @@ export const storeHasRoom: Check = {
         remedy: `Give it more room at ${storeHome}.\nOr name another store at the top level of the file: backups: sftp://USER@HOST/FOLDER\nIf you back the data up in another way: backups: none`,
       }),
     ];
+  },
+};
+
+const askMissing = 'for path; do [ -e "$path" ] || printf "%s\\n" "$path"; done';
+
+/**
+ * The node that serves refuses to send files while one of these paths is missing, so on a spare that shows only after a
+ * takeover. It is a warning, because a package of the apply or a restore may still bring the path.
+ */
+export const furtherPathsExist: Check = {
+  id: 'backup-also',
+  title: 'the paths under also: are on every node',
+  isFor: ({ backups }) => backups !== undefined && backups.also.length > 0,
+  run: async ({ config: { backups, services }, nodes, options }) => {
+    if (backups === undefined) return [];
+    const made = ['/srv/relais', ...services.flatMap((service) => writtenFoldersOf(service))];
+    const paths = backups.also.filter((path) => !made.some((folder) => `${path}/`.startsWith(`${folder}/`)));
+    const ask = { ...withTimeout(script(askMissing, ...paths), 15_000), name: 'backup-also' };
+    const missing = await Promise.all(nodes.map(async ({ host }) => (await host.run(ask, options)).stdout.split('\n')));
+    return paths.flatMap((path) => {
+      const names = nodes.flatMap(({ node }, at) => (missing[at]?.includes(path) ? node.name : []));
+      if (names.length === 0) return [];
+      return warning('check/backup-path-missing', {
+        ...{ host: names[0], place: backups.place },
+        message: `${path} is under also:, but it is missing on ${joinNames(names)}. While a node without it serves, the backups of files fail.`,
+        remedy:
+          'Correct the path, or copy it there. If programs write into it, move it from also: to sync: of their service.',
+      });
+    });
   },
 };

@@ -12,7 +12,7 @@ import { assistants, emptyInventory, type Inventory } from '../lifecycle.ts';
 import type { ControllerContent } from '../service-kind.ts';
 import type { Subject } from '../subject.ts';
 import { arbiterPart, makeStoreAccount, storeHome } from './arbiter-store.ts';
-import { storeFarEnough, storeHasRoom } from './checks.ts';
+import { furtherPathsExist, storeFarEnough, storeHasRoom } from './checks.ts';
 import { firstBackup } from './first-backup.ts';
 import { noBackups } from './make-offsite.ts';
 import {
@@ -48,7 +48,7 @@ export const offsite: Subject = {
   elements: (config, node, content, site) =>
     config.backups === undefined ? [] : nodeElements(config, config.backups, node, content, site),
   arbiter: arbiterPart,
-  checks: [storeFarEnough, storeHasRoom, noSiteHalfRestored],
+  checks: [storeFarEnough, storeHasRoom, furtherPathsExist, noSiteHalfRestored],
   proofs: (planned) => (planned.config.backups === undefined ? [] : connectSteps(planned, planned.config.backups)),
   trial: firstBackup,
   inventory,

@@ -1,8 +1,5 @@
 import { expect, it } from 'vitest';
-import { readConfig } from '../../../config/read-config.ts';
-import { valuesOf } from '../../../facts/fact.ts';
-import { hostFacts } from '../../../facts/fact-list.ts';
-import type { Host } from '../../../hosts/host.ts';
+import { checkInput } from '../../../../test/support/check-input.ts';
 import { desiredState } from '../../../plan/desired.ts';
 import { withoutContent } from '../../service-kind.ts';
 import { requiredUnits, requirementsOf } from './required-units.ts';
@@ -19,25 +16,15 @@ it('reads what a unit file requires', () => {
 });
 
 it('names the line of a unit file whose requirement no node has', async () => {
-  const { config } = readConfig(
-    `cluster: c
+  const file = `cluster: c
 nodes: { n1: 192.0.2.11, n2: 192.0.2.12 }
 fencing: none
 services: { app: { address: 192.0.2.20/24, unit: { name: gunicorn, file: ./gunicorn.service } } }
-`,
-    'relais.yaml',
-  );
+`;
   const look = async (state: string) => {
-    const stdout = `Id=gunicorn.socket\nLoadState=${state}\n`;
-    const nodes = config!.nodes.map((node) => {
-      const host: Partial<Host> = {
-        name: node.name,
-        run: async () => ({ exitCode: 0, stdout, stderr: '', elapsedMs: 1 }),
-      };
-      return { node, host: host as Host, facts: valuesOf(hostFacts, []), agents: new Map(), clockAheadMs: 0 };
-    });
-    const desired = desiredState(config!, { ...withoutContent, textOf: () => unitFile });
-    return await requiredUnits.run({ config: config!, desired, nodes, options: {}, unreachable: [] });
+    const input = checkInput(file, () => ({ stdout: `Id=gunicorn.socket\nLoadState=${state}\n` }));
+    const desired = desiredState(input.config, { ...withoutContent, textOf: () => unitFile });
+    return await requiredUnits.run({ ...input, desired });
   };
   expect(await look('loaded')).toEqual([]);
   expect(await look('not-found')).toMatchObject([
