@@ -1,4 +1,11 @@
-/** All checks, in the order of their reports. A new one is a `Check` in its subject's `checks`, or in this folder with a line here, tested in checks.test.ts. */
+/**
+ * All checks, in the order of their reports. A new one is a `Check` (check.ts):
+ * - It stands in the `checks` of its subject. Only one about the machines themselves is in this folder, with a line here.
+ * - It runs before the apply, and a `fault` stops that. So it must not demand what the apply brings, such as the accounts
+ *   and folders of packages. Where it can't tell, it returns a `warning`.
+ * - `isFor` hides it for files that it is not about. Its command has a `name`, so that older recordings still answer.
+ * - Its test is next to it, and gets nodes from test/support/check-input.ts. checks.test.ts is for those of this folder.
+ */
 
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import { hostDiagnostic } from '../hosts/host-diagnostic.ts';
