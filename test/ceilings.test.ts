@@ -50,7 +50,7 @@ const ceilings: readonly (readonly [string, number, () => number])[] = [
     () => filesWith('^(def|sub) (is_here|is_local|serves|has_address|find_held)\\b|^is_local\\(', ...programs),
   ],
   ['files that spell a name under /run/relais-', 7, () => filesWith('/run/relais-', ...code)],
-  ['settings files in a private format', 1, privateFormats],
+  ['settings files in a private format', 0, privateFormats],
   [
     'program files of one example',
     6,

@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { secret } from '../command/secret.ts';
 import type { ClusterConfig, FenceDeviceConfig, PasswordConfig, ProviderConfig } from '../config/cluster-config.ts';
 import { type Diagnostic, fault, isFault } from '../diagnostic/diagnostic.ts';
+import type { Host } from '../hosts/host.ts';
 import type { Observed } from '../plan/observed.ts';
 import { passwordFile } from '../subjects/fencing/devices-in-file.ts';
 import { notifyTargets } from '../subjects/notify/program.ts';
@@ -52,6 +53,34 @@ const readPassword = async (
   return value === '' ? password : secret(value);
 };
 
+/** Earlier versions stored the name of the cluster there, and then a line `KIND<TAB>TARGET` for each recipient. */
+const formerTargets = '/etc/relais/notify';
+
+/** Takes recipients that are unknown here from a node that has them only in the former file. */
+export const withFormerTargets = async (
+  config: ClusterConfig,
+  observed: Observed,
+  hosts: ReadonlyMap<string, Host>,
+): Promise<ClusterConfig> => {
+  if (config.notify.every(({ target }) => target.kind === 'secret') || !lacksTargets(config, observed)) return config;
+  for (const host of hosts.values()) {
+    const lines = [
+      ...Buffer.from((await host.read(formerTargets)) ?? [])
+        .toString()
+        .matchAll(/^(\w+)\t(.+)$/gm),
+    ];
+    if (lines.map(([, kind]) => kind).join() !== config.notify.map(({ kind }) => kind).join()) continue;
+    const notify = config.notify.map((one, at) =>
+      one.target.kind === 'secret' ? one : { ...one, target: secret(lines[at]?.[2] ?? '') },
+    );
+    return { ...config, notify };
+  }
+  return config;
+};
+
+const lacksTargets = ({ nodes }: ClusterConfig, observed: Observed): boolean =>
+  nodes.some(({ name }) => observed.get(name)?.elements.has(`file ${notifyTargets}`) === false);
+
 /** Asks for passwords that a node lacks. Returns a fault for each one that is still unknown. */
 export const completePasswords = async (
   config: ClusterConfig,
@@ -73,11 +102,7 @@ export const completePasswords = async (
     else told.set(source, known);
     devices.push({ ...device, password: known ?? password });
   }
-  const lacksTargets = config.nodes.some(({ name }) => {
-    const seen = observed.get(name);
-    return seen !== undefined && !seen.elements.has(`file ${notifyTargets}`);
-  });
-  if (lacksTargets) {
+  if (lacksTargets(config, observed)) {
     diagnostics.push(
       ...config.notify.flatMap(({ target }) => (target.kind === 'secret' ? [] : [unknownTarget(target)])),
     );

@@ -8,7 +8,7 @@ import { command } from '../command/command.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
 import { printableLine } from '../hosts/printable.ts';
-import { notifyProgramFile, notifyProgramFor } from '../subjects/notify/program.ts';
+import { notifyProgramFile, notifyProgramFor, notifyTargetsText } from '../subjects/notify/program.ts';
 import type { ActionEnvironment } from './action-context.ts';
 import { hostFault, openHosts } from './open-hosts.ts';
 
@@ -65,7 +65,7 @@ export const sendTest = async (kind: string, target: string): Promise<string | u
   const folder = await mkdtemp(path.join(tmpdir(), 'relais-alert-'));
   try {
     const targets = path.join(folder, 'targets');
-    await writeFile(targets, `relais\n${kind}\t${target}\n`);
+    await writeFile(targets, notifyTargetsText('relais', [{ kind, target }]));
     await promisify(execFile)('sh', [
       '-c',
       notifyProgramFor(targets),

@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
-import { notifyProgram, notifyTargets, waitingNotices } from './program.ts';
+import { notifyProgram, notifyTargets, notifyTargetsText, waitingNotices } from './program.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'relais-delivery-'));
 const at = (name: string): string => path.join(folder, name);
@@ -41,7 +41,7 @@ const url = (): string => `http://127.0.0.1:${(service.address() as AddressInfo)
 
 /** @returns its exit code and what it printed */
 const notify = async (kind: string, ...words: readonly string[]): Promise<string> => {
-  writeFileSync(at('targets'), `c\n${kind}\t${url()}\n`);
+  writeFileSync(at('targets'), notifyTargetsText('c', [{ kind, target: url() }]));
   const child = spawn(at('program'), words);
   let said = '';
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => (said += chunk));

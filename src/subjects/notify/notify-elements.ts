@@ -4,7 +4,14 @@ import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
 import { oneSet } from '../../formats/cib/build.ts';
 import type { Alert } from '../../formats/cib/model/cib.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
-import { notifyProgram, notifyProgramFile, notifyTargets, notifyTimeout, waitingNotices } from './program.ts';
+import {
+  notifyProgram,
+  notifyProgramFile,
+  notifyTargets,
+  notifyTargetsText,
+  notifyTimeout,
+  waitingNotices,
+} from './program.ts';
 
 const alertId = 'relais-notify';
 
@@ -31,19 +38,22 @@ export const notifyElements = (config: ClusterConfig, node: NodeConfig): readonl
   const [first] = notify;
   if (first === undefined) return [];
   const about = { kind: 'file', node: node.name, of: 'systemd', origin: first.place } as const;
-  // Whose address nobody can say now is left as the nodes have it.
-  const isKnown = notify.every(({ target }) => target.kind === 'secret');
-  const lines = notify.map(({ kind, target }) => `${kind}\t${target.kind === 'secret' ? target.reveal() : ''}`);
+  const known = notify.flatMap(({ kind, target }) =>
+    target.kind === 'secret' ? { kind, target: target.reveal() } : [],
+  );
+  // With a secret that is not at hand, the file is left as the nodes have it.
+  const isKnown = known.length === notify.length;
   return [
-    { ...about, path: notifyProgramFile, content: notifyProgram, mode: 0o755, owner: 'root:root' },
     {
       ...about,
       path: notifyTargets,
-      content: isKnown ? secret(`${[cluster, ...lines].join('\n')}\n`) : { kind: 'digest', sha256: '' },
+      content: isKnown ? secret(notifyTargetsText(cluster, known)) : { kind: 'digest', sha256: '' },
       mode: 0o400,
       // Pacemaker calls alerts as this user.
       owner: 'hacluster:haclient',
     },
+    // After its settings, because an alert may come at any moment.
+    { ...about, path: notifyProgramFile, content: notifyProgram, mode: 0o755, owner: 'root:root' },
     ...sendAgainElements(about),
     ...watchesOf(config).flatMap((watch) => timerElements(watch, about)),
   ];

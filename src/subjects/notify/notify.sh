@@ -1,9 +1,11 @@
-# shellcheck shell=sh disable=SC2154
+# shellcheck shell=sh disable=SC2154,SC1090
 # Sends notices about the cluster: a sentence with the next command to type.
 # Pacemaker calls it as an alert agent (Pacemaker Explained, "Alerts"): on every remaining node for nodes and fencing,
 # on one node for a resource. Timers call it for events without an alert.
 # Above this text stand $targets, $waiting, $downtimes, and the function certificates,
 # which prints the certificates that visitors get.
+# The file $targets assigns $cluster, $count, and $kind_N and $target_N from 1. Its owner is Pacemaker's user,
+# so only the parts that send read it, and the timers of root do not.
 
 arbiter_state() {
   output=$(corosync-qdevice-tool -s 2>/dev/null)
@@ -15,7 +17,7 @@ arbiter_state() {
 # A timer calls this every 15 seconds. It ends early if the arbiter is still there.
 [ "$1" != arbiter ] || [ ! -e "$run_arbiter_here" ] || [ "$(arbiter_state)" != here ] || exit 0
 
-cluster=$(head -n 1 "$targets") || exit 0
+[ -r "$targets" ] || { echo "$targets can't be read." >&2; exit 0; }
 here=$(uname -n)
 
 # ---- The state of the cluster ----
@@ -131,9 +133,9 @@ post() {
     --write-out '%{http_code}' --output /dev/null --config - "$@") || return
   case $status in 2??) ;; *) echo "It answers HTTP $status." >&2; return 1 ;; esac
 }
-# $1 a line of the targets. Teams shows only cards: learn.microsoft.com, "Create an Incoming Webhook".
+# $1 the number of a target. Teams shows only cards: learn.microsoft.com, "Create an Incoming Webhook".
 send() {
-  kind=${1%%	*} target=${1#*	}
+  eval "kind=\$kind_$(($1)) target=\$target_$(($1))"
   case $kind in
     mail)
       printf 'To: %s\nSubject: [%s] %s\n\n%s\n' "$target" "$cluster" "${words%%. *}" "$words" | /usr/sbin/sendmail -t ;;
@@ -152,7 +154,7 @@ send() {
   esac && echo "$kind: sent" || { echo "$kind: $here could not send it" >&2; return 1; }
 }
 
-# $1 is a saved notice for one target, SECONDS-PROCESS-LINE.
+# $1 is a saved notice for one target, SECONDS-PROCESS-NUMBER.
 # If it can't be sent, it is tried again twice a minute for a day.
 deliver() {
   (
@@ -162,7 +164,7 @@ deliver() {
     since=${file%%-*}
     late=$(($(date +%s) - since))
     [ $late -lt 60 ] || words="At $(date -d "@$since" +%H:%M): $words"
-    if send "$(sed -n "$((${file##*-} + 1))p" "$targets")" || [ $late -gt 86400 ]; then rm -f "$1"; fi
+    if send "${file##*-}" || [ $late -gt 86400 ]; then rm -f "$1"; fi
   ) 9<"$1"
 }
 
@@ -170,7 +172,7 @@ deliver() {
 words=
 case ${1:-$CRM_alert_kind} in
   say | tell) how=$1; shift; words=$(plain "$*") ;;
-  waiting) for file in "$waiting"/*; do [ ! -f "$file" ] || deliver "$file"; done; exit 0 ;;
+  waiting) . "$targets"; for file in "$waiting"/*; do [ ! -f "$file" ] || deliver "$file"; done; exit 0 ;;
   arbiter) watch_arbiter "$2"; exit 0 ;;
   certificates) watch_certificates; exit 0 ;;
   overdue)
@@ -210,18 +212,18 @@ esac
 [ -n "$words" ] || exit 0
 
 # ---- Sending it to each target ----
-count=$(($(wc -l <"$targets") - 1))
+. "$targets"
 name="$waiting/$(date +%s)-$$"
-save() { mkdir -p "$waiting" && for line in $(seq $count); do echo "$words" >"$name-$line" || return; done; }
+save() { mkdir -p "$waiting" && for each in $(seq "$count"); do echo "$words" >"$name-$each" || return; done; }
 if [ "$how" != say ] && save 2>/dev/null; then
   # They survive a power cut. A disk that hangs must not delay them.
   sync "$name"-* "$waiting" 2>/dev/null &
-  for line in $(seq $count); do deliver "$name-$line" & done
+  for each in $(seq "$count"); do deliver "$name-$each" & done
   wait
   exit 0
 fi
 # For a test by an admin, who wants to see an error now, and where the disk is full.
 rm -f "$name"-*
 failed=0
-for line in $(seq $count); do send "$(sed -n "$((line + 1))p" "$targets")" || failed=1; done
+for each in $(seq "$count"); do send "$each" || failed=1; done
 exit $failed

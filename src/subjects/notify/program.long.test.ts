@@ -3,7 +3,7 @@ import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { notifyDowntime, notifyProgram, notifyTargets, waitingNotices } from './program.ts';
+import { notifyDowntime, notifyProgram, notifyTargets, notifyTargetsText, waitingNotices } from './program.ts';
 
 /** Each call starts some 50 processes, which takes a busy machine its time. */
 vi.setConfig({ testTimeout: 120_000 });
@@ -23,7 +23,9 @@ const nodeNamed = (name: string, shared = mkdtempSync(path.join(tmpdir(), 'relai
   tool('sleep', ':');
   tool('crm_node', 'echo two one');
   tool('runuser', 'shift 3; exec "$@"');
-  tool('mail', `echo "$2" >>${at('told')}`);
+  // No grammar checks a target that comes from a variable.
+  const mail = `it's $(mail) "&"`;
+  tool(mail, `echo "$2" >>${at('told')}`);
   tool('refuses', 'exit 1');
   tool('openssl', ':');
   // Its memory is that of all nodes; names and values come as attrd_updater(8) prints them.
@@ -32,7 +34,8 @@ const nodeNamed = (name: string, shared = mkdtempSync(path.join(tmpdir(), 'relai
     `while [ $# -gt 0 ]; do case $1 in --name) name=$2 ;; --update) value=$2 ;; esac; shift; done
 if [ -n "$value" ]; then echo "$value" >${shared}/$name; elif [ -e ${shared}/$name ]; then echo "name=\\"$name\\" host=\\"x\\" value=\\"$(cat ${shared}/$name)\\""; fi`,
   );
-  writeFileSync(at('targets'), `c\ncommand\t${at('refuses')}\ncommand\t${at('mail')}\n`);
+  const recipients = ['refuses', mail].map((file) => ({ kind: 'command', target: at(file) }));
+  writeFileSync(at('targets'), notifyTargetsText('c', recipients));
   const program = notifyProgram
     .replace(notifyTargets, at('targets'))
     .replace('/run/crm/relais-lost', at('lost'))

@@ -3,8 +3,26 @@ import { programText } from '../../command/program-text.ts';
 import { quote } from '../../command/quote.ts';
 import { showServedCertificates } from '../../command/served-certificates.ts';
 
-/** The name of the cluster, then a line `KIND<TAB>TARGET` for each target. Only Pacemaker can read it, because some addresses contain tokens. */
-export const notifyTargets = '/etc/relais/notify';
+/** Only Pacemaker can read it, because some addresses contain tokens. */
+export const notifyTargets = '/etc/relais/notify.env';
+
+interface Recipient {
+  readonly kind: string;
+  readonly target: string;
+}
+
+/**
+ * Assignments for sh, which can't read JSON. Python is no way out: the program also sends a test from the controller, and
+ * must send alerts after a rollback has removed the package.
+ */
+export const notifyTargetsText = (cluster: string, recipients: readonly Recipient[]): string =>
+  [
+    `cluster=${quote(cluster)}\ncount=${recipients.length}\n`,
+    // A file with a secret may end with empty lines.
+    ...recipients.map(
+      ({ kind, target }, at) => `kind_${at + 1}=${quote(kind)}\ntarget_${at + 1}=${quote(target.trimEnd())}\n`,
+    ),
+  ].join('');
 
 export const notifyProgramFile = '/usr/local/lib/relais/notify';
 
