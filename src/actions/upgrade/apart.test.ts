@@ -23,7 +23,7 @@ sync() { :; }
 
 const changesOf = async (engines: string, fails: string, scripts = ':') => {
   using folder = mkdtempDisposableSync(`${tmpdir()}/relais-apart-`);
-  const program = (name: string): string =>
+  const program = (name: `./${string}`): string =>
     tools +
     programText(import.meta.url, name)
       .replaceAll(/\/var\/(tmp|lib)/g, folder.path)
