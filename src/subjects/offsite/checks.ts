@@ -5,7 +5,6 @@ import { script, withTimeout } from '../../command/command.ts';
 import { writtenFoldersOf } from '../../config/mirrored-folders.ts';
 import { fault, note, warning } from '../../diagnostic/diagnostic.ts';
 import { parseIp } from '../../net/ip.ts';
-import { joinNames } from '../../plan/impact/impact.ts';
 import { sizeText } from '../database/backups/backups-status.ts';
 import { storeHome } from './arbiter-store.ts';
 
@@ -95,7 +94,7 @@ export const furtherPathsExist: Check = {
       if (names.length === 0) return [];
       return warning('check/backup-path-missing', {
         ...{ host: names[0], place: backups.place },
-        message: `${path} is under also:, but it is missing on ${joinNames(names)}. While a node without it serves, the backups of files fail.`,
+        message: `${path} is under also:, but it is missing on ${names.join(' and ')}. While a node without it serves, the backups of files fail.`,
         remedy:
           'Correct the path, or copy it there. If programs write into it, move it from also: to sync: of their service.',
       });
