@@ -11,6 +11,12 @@ shift
 stays=$(mktemp) changed=$(mktemp) packaged=$(mktemp) || exit
 trap 'rm -f "$stays" "$changed" "$packaged"' EXIT
 
+# A folder may just have been deleted, which -ignore_readdir_race does not excuse.
+list_changed() {
+  errors=$(LC_ALL=C find "$1" -xdev -type f -cnewer "$since" 2>&1 >>"$changed") ||
+    { [ -n "$errors" ] && ! printf '%s\n' "$errors" | grep -v ': No such file or directory$' >&2; }
+}
+
 # Earlier versions had no mark at the end of a copy. Their list of folders is as old.
 since=$folder/copied
 [ -e "$since" ] || [ ! -e /var/lib/pacemaker/cib/cib.xml ] || since=$folder/folders
@@ -19,7 +25,7 @@ if [ -e "$since" ]; then
     case $path in
       # The copy itself, and an apply, change these.
       /etc/*) ;;
-      *) [ ! -e "$path" ] || find "$path" -ignore_readdir_race -xdev -type f -cnewer "$since" >>"$changed" || exit ;;
+      *) [ ! -e "$path" ] || list_changed "$path" || exit ;;
     esac
   done
   sort -u /var/lib/dpkg/info/*.list >"$packaged"
