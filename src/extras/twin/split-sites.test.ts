@@ -33,9 +33,18 @@ it.each(['apache', 'nginx'] as const)('makes a site of each application in a fil
   expect(withRedirect(server, 'dav.test', dav?.text ?? '')).toMatch(/Added by relais twin.*80.*dav\.test.*https:/s);
 });
 
-it('leaves a file whole that has more than virtual hosts', () => {
-  expect(split('apache', `<IfModule ssl_module>\n${hosts.apache.join('')}</IfModule>\n`)).toHaveLength(1);
-  expect(split('nginx', `upstream dav { server 127.0.0.1:5232; }\n${hosts.nginx.join('')}`)).toHaveLength(1);
+it('gives the settings between the virtual hosts to the first site, and a condition around them to each', () => {
+  const upstream = 'upstream dav { server 127.0.0.1:5232; }\n';
+  const [mail, dav] = split('nginx', hosts.nginx.toSpliced(2, 0, upstream).join(''));
+  expect([mail?.text.includes(upstream), dav?.text.trim()]).toEqual([true, hosts.nginx[2]?.trim()]);
+  const enclosed = split('apache', `<IfModule ssl_module>\n${hosts.apache.join('')}</IfModule>\n`);
+  expect(enclosed[1]?.text).toBe(`<IfModule ssl_module>\n${hosts.apache[2]}</IfModule>\n`);
+});
+
+it('leaves a file whole whose virtual hosts depend on the lines before them', () => {
+  expect(split('apache', `Define port 5232\n${hosts.apache.join('')}`)).toHaveLength(1);
+  expect(split('apache', `<IfDefine a>\n${hosts.apache.join('')}</IfDefine>\n`)).toHaveLength(1);
+  expect(split('apache', hosts.apache.map((each) => `<IfModule a>\n${each}</IfModule>\n`).join(''))).toHaveLength(1);
 });
 
 it.each(['apache', 'nginx'] as const)('loses no word of a file of %s', async (server) => {
