@@ -101,6 +101,7 @@ export const twinFile = (server: RunningServer, findings: readonly Diagnostic[],
         ),
     ...(isNew ? preferLines(first, engines) : []),
     ...tlsLines(sites?.tls ?? { kind: 'none' }),
+    ...portLines(server, sites),
     ...databaseLines(engines, databases, stacks, arbiter),
     ...(isDoorWord(address) ? [] : sshLines(server)),
     ...syncLines(movedFolders(server), accounts),
@@ -192,6 +193,10 @@ const tlsLines = (tls: MovedTls): readonly string[] => {
     line(4, directory === undefined ? 'tls: auto' : `tls: { issuer: auto, directory: ${plain(directory)} }`, found),
   ];
 };
+
+/** tls: would open it. The admin's firewall may admit only some visitors, so `relais check` then asks. */
+const portLines = ({ firewall }: RunningServer, sites: MovedSites | undefined): readonly string[] =>
+  sites?.tls.kind === 'as it is' && firewall.kind === 'none' ? [line(4, 'ports: [443]', 'for https')] : [];
 
 /** Returns the largest server of each engine that relais can keep the same on both machines. The backups of the server have an order already. */
 export const databasesOf = ({ databases, backups }: RunningServer): readonly DatabaseServer[] => {
