@@ -143,7 +143,7 @@ const receivedMail = ({ mail }: RunningServer): readonly Diagnostic[] => {
 };
 
 const sentMail = ({ mail }: RunningServer): readonly Diagnostic[] =>
-  mail.servers.some(({ isRunning }) => isRunning) &&
+  mail.servers.some(({ name, isRunning }) => isRunning && name !== 'dovecot') &&
   !mail.settings.some(
     ({ name, value }) =>
       (/^(relayhost|smarthost)$/.test(name) && value !== '') || (name === 'eximconfig_configtype' && value === 'local'),
