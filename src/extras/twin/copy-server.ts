@@ -29,6 +29,7 @@ import {
 import { type CopyPlan, copyPlan } from './copy/copy-plan.ts';
 import { describeFolders, makeFolders } from './copy/empty-folders.ts';
 import { copyFirewall, exchanged } from './copy/firewall.ts';
+import { setPasswords } from './copy/passwords.ts';
 import { needsOfTwin, whyNoRoom } from './copy/room.ts';
 import { sizeText } from './describe-server.ts';
 import { movedFolders, unreplicatedSessions } from './moved-folders.ts';
@@ -86,6 +87,8 @@ const runCopy = async (
   await run('remember what this machine is like', rememberSecond);
   const renumbered = linesOf(await run('create users and groups', makeAccounts(plan.accounts)));
   if (renumbered.length > 0) notes.push(otherNumbers(second, renumbered));
+  const shadow = new TextDecoder().decode(await first.host.read('/etc/shadow'));
+  await run('copy the passwords of the users', setPasswords(shadow, plan.accounts));
 
   // Sources of packages come before the packages, and packages before their configuration.
   const sources = [...first.server.packages.foreignSources.map(({ file }) => file), ...keyFolders];

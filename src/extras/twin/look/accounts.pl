@@ -1,4 +1,4 @@
-# Users and groups with their numbers. Passwords stay where they are.
+# Users and groups with their numbers. The answer has no passwords.
 my %locked = text_of('/etc/shadow') =~ /^([^:]+):([!*])/mg;
 while (my ($name, undef, $id, $group, undef, undef, $comment, $home, $shell) = getpwent) {
     my $login =
