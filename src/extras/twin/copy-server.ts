@@ -32,6 +32,7 @@ import { copyFirewall, exchanged } from './copy/firewall.ts';
 import { setPasswords } from './copy/passwords.ts';
 import { needsOfTwin, whyNoRoom } from './copy/room.ts';
 import { sizeText } from './describe-server.ts';
+import { whyOtherOwners } from './homes.ts';
 import { movedFolders, unreplicatedSessions } from './moved-folders.ts';
 import { guardOf } from './only-once.ts';
 import type { Machine } from './open-machines.ts';
@@ -72,7 +73,8 @@ const runCopy = async (
     needsOfTwin(server, second.server),
     'move what the sites do not need into /root on the running server',
   );
-  if (full !== undefined) throw new StepFailed(full);
+  const obstacle = full ?? whyOtherOwners(server, second.server);
+  if (obstacle !== undefined) throw new StepFailed(obstacle);
   // relais.yaml has the files of the sites.
   const bound = own.bound.filter(
     (file) => !/^\/etc\/\w+\/sites-/.test(file) && !plan.sites?.sites.some(({ files }) => files.includes(file)),

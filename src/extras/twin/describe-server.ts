@@ -123,7 +123,7 @@ const folders = ({ folders: { folders: all, isComplete, mounts } }: RunningServe
   title: `Folders with programs and data${isComplete ? '' : ' (there are more files than could be counted in 20 seconds)'}`,
   lines: [
     ...all
-      .filter(({ path, files }) => files > 0 || !path.startsWith('/home/'))
+      .filter(({ path, files, isWritten }) => files > 0 || (isWritten && !path.startsWith('/home/')))
       .map(({ path, owner, files, bytes, newest }) => [
         path,
         `of ${owner}`,

@@ -1,5 +1,6 @@
 /** Decides which folders both machines keep the same all the time, and which ones are copied once. */
 import { whyNotCopied } from '../../subjects/uploads/folder-rules.ts';
+import { foldersOfPeople, hasLogins, isAdmin, mailSpool } from './homes.ts';
 import type { User } from './look/accounts.ts';
 import type { DataFolder } from './look/data.ts';
 import { sortStacks } from './moved-stacks.ts';
@@ -27,10 +28,13 @@ export const movedFolders = (server: RunningServer): MovedFolders => {
   const synced = outermost([
     ...folders.filter((folder) => isWrittenByProgram(folder, server) || isWrittenByRoot(folder, server)),
     ...foldersOfClients(server, folders),
+    ...foldersOfPeople(server, [...workFolders(server), ...ofStacks]).filter(({ path }) => isCopiable(path)),
   ]);
   const isIn = ({ path }: DataFolder, all: readonly DataFolder[]): boolean =>
     all.some((outer) => path === outer.path || path.startsWith(`${outer.path}/`));
-  const copied = folders.filter((folder) => !isIn(folder, synced) && !folder.path.startsWith('/var/lib/'));
+  const copied = folders.filter(
+    (folder) => !isIn(folder, synced) && !folder.path.startsWith('/var/lib/') && folder.path !== mailSpool,
+  );
   return {
     synced: synced.map((folder) => ({ ...folder, except: isOfPython(folder, server) ? ['__pycache__'] : [] })),
     copied: outermost(copied),
@@ -99,43 +103,58 @@ export const unreplicatedSessions = (server: RunningServer): readonly string[] =
 export const sessionFolders = ({ php }: RunningServer): readonly string[] =>
   php.flatMap(({ pools }) => pools.map(({ sessions }) => sessions).filter(Boolean));
 
-/** Syncthing runs as the owner. People who are logged in have processes, too. */
-const isWrittenByProgram = ({ path, owner, isWritten }: DataFolder, server: RunningServer): boolean => {
+/** People who are logged in have processes, too. A server with logins starts one as the owner only when a client comes. */
+const isWrittenByProgram = ({ path, owner, isWritten, files }: DataFolder, server: RunningServer): boolean => {
   const user = server.accounts.users.find(({ name }) => name === owner);
+  if (user === undefined || user.id === 0 || path.startsWith('/usr/') || whyNotCopied(path) !== undefined) return false;
   const isOfService = server.units.added.some((unit) => unit.user === owner) || isOfPool(owner, server);
-  const isProgram = user !== undefined && user.id > 0 && (user.id < 1000 || isOfService || user.login === 'none');
-  return isWritten && isProgram && !path.startsWith('/usr/') && whyNotCopied(path) === undefined;
+  if (isWritten && (user.id < 1000 || isOfService || user.login === 'none')) return true;
+  const isUnused = files === 0 && user.id < 1000 && path.startsWith('/var/lib/');
+  return hasLogins(server) && !isAdmin(user, server) && !isUnused && !path.startsWith('/home/') && isCopiable(path);
 };
 
-/** The admin's own programs that run as root. */
-export const unitsOfRoot = ({ units }: RunningServer): RunningServer['units']['added'] =>
-  units.added.filter(
-    ({ name, user, isRunning, configuresNetwork }) =>
-      name.endsWith('.service') && isRunning && ['', 'root', '0'].includes(user) && !configuresNetwork,
-  );
+const isOfRoot = ({ user }: { readonly user: string }): boolean => ['', 'root', '0'].includes(user);
 
-export const isRecent = ({ newest }: DataFolder): boolean => Date.now() - Date.parse(newest) < 30 * 86_400_000;
+/** The admin's own services that run as root. */
+const unitsOfRoot = ({ units }: RunningServer): RunningServer['units']['added'] =>
+  units.added.filter((unit) => unit.name.endsWith('.service') && isOfRoot(unit) && !unit.configuresNetwork);
 
-/** root may write anywhere. So its unit has to lead to the folder, or that has an SQLite database of root. */
+/**
+ * root may write anywhere, and the age of a file does not show whether it will. So where the admin runs a program as root, each folder for data counts
+ * that nothing else explains. A unit has to lead to the others, or they have an SQLite database of root.
+ */
 const isWrittenByRoot = (folder: DataFolder, server: RunningServer): boolean => {
   const { path, owner } = folder;
   if (owner !== 'root' || /^\/(opt|var\/www|home\/[^/]+)$/.test(path) || !isCopiable(path)) return false;
   const has = (inner: string): boolean => `${inner}/`.startsWith(`${path}/`);
-  const [name, hasDatabase] = [
-    path.slice(path.lastIndexOf('/') + 1),
-    server.folders.sqlite.some((each) => each.owner === 'root' && has(each.file)),
-  ];
-  const isOfPackage = path.startsWith('/var/lib/') && isOfAPackage(name, server);
-  return unitsOfRoot(server).some((unit) => {
-    const isNamed = [unit.folder, ...unit.command.split(/[\s="']+/)].some(has) || unit.name === `${name}.service`;
-    const hasData = hasDatabase || path.startsWith('/var/lib/') || isRecent(folder);
-    return unit.writes?.some(has) || (isNamed && hasData) || (hasDatabase && !isOfPackage);
-  });
+  const name = path.slice(path.lastIndexOf('/') + 1);
+  const running = unitsOfRoot(server).filter(({ isRunning }) => isRunning);
+  const isNamed = running.some(
+    (unit) =>
+      [unit.folder, ...unit.command.split(/[\s="']+/), ...(unit.writes ?? [])].some(has) ||
+      unit.name === `${name}.service`,
+  );
+  if (isNamed) return true;
+  if (path.startsWith('/var/lib/')) return isStateOfRoot(folder, server);
+  if (running.length > 0 && server.folders.sqlite.some((each) => each.owner === 'root' && has(each.file))) return true;
+  const isExplained =
+    [...servedFolders(server), ...foldersOfStacks(server), ...server.folders.ofDatabases].some(has) ||
+    hasOtherOwners(folder, server);
+  return (running.length > 0 || hasLogins(server)) && /^\/(srv|data|apps?)(\/|$)/.test(path) && !isExplained;
 };
 
-/** For a name in /var/lib, such as `cloud` of cloud-init. */
-export const isOfAPackage = (name: string, { packages }: RunningServer): boolean =>
-  packages.installed.some((each) => each.includes(name.toLowerCase()));
+const hasOtherOwners = ({ path }: DataFolder, { folders }: RunningServer): boolean =>
+  folders.folders.some((each) => each.owner !== 'root' && each.path.startsWith(`${path}/`));
+
+/** A package's folder is about its machine, such as `cloud` of cloud-init, unless its server logs people in. */
+const isStateOfRoot = ({ path }: DataFolder, server: RunningServer): boolean => {
+  const [name = '', ...inner] = path.split('/').slice(3);
+  if (inner.length > 0 || /^(relais|before-copy)/.test(name)) return false;
+  const isIts = (packageName: string): boolean => packageName.includes(name.toLowerCase());
+  if (server.logins.servers.some((each) => isIts(each.package))) return true;
+  if (server.logins.packaged.includes(path) || server.packages.installed.some(isIts)) return false;
+  return unitsOfRoot(server).length > 0 || server.jobs.some((job) => job.package === undefined && isOfRoot(job));
+};
 
 /** Accounts such as `git`, into which programs log in by a key, and not people. */
 export const accountsForClients = ({ accounts }: RunningServer): readonly User[] =>

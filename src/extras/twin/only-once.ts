@@ -2,7 +2,7 @@
 import { type Diagnostic, note, warning } from '../../diagnostic/diagnostic.ts';
 import { printableLine } from '../../hosts/printable.ts';
 import { sizeText, titles } from './describe-server.ts';
-import { isOfAPackage, isRecent, movedFolders, unitsOfRoot } from './moved-folders.ts';
+import { hasLogins } from './homes.ts';
 import { jobFor, renews } from './moved-jobs.ts';
 import { sortStacks } from './moved-stacks.ts';
 import type { RunningServer } from './server.ts';
@@ -14,7 +14,6 @@ export const findOnlyOnce = (server: RunningServer): readonly Diagnostic[] =>
       ...timers(server),
       ...databases(server),
       ...unsafeTables(server),
-      ...foldersOfRoot(server),
       ...sortStacks(server).findings,
     ],
     ...[...sites(server), ...receivedMail(server), ...sentMail(server), ...wildcards(server), ...mounts(server)],
@@ -93,20 +92,6 @@ const databases = ({ databases: all }: RunningServer): readonly Diagnostic[] => 
     : []),
 ];
 
-/** `relais status` compares the nodes' other folders, but not /var/lib. */
-const foldersOfRoot = (server: RunningServer): readonly Diagnostic[] => {
-  const [units, { synced }] = [unitsOfRoot(server).map(({ name }) => name), movedFolders(server)];
-  return server.folders.folders.flatMap((folder) => {
-    const [, name] = /^\/var\/lib\/(?!relais|before-copy)([^/]+)$/.exec(folder.path) ?? [];
-    if (name === undefined || units.length === 0 || folder.owner !== 'root' || !isRecent(folder)) return [];
-    if (isOfAPackage(name, server) || synced.some(({ path }) => path === folder.path)) return [];
-    return warning('twin/folder-of-root', {
-      message: `${printableLine(folder.path)} has new files, perhaps of ${printableLine(units.join(' or '))}. It is not copied.`,
-      remedy: 'If it has data of your site, add it under sync: in relais.yaml.',
-    });
-  });
-};
-
 /** A server that listens on an address starts only where that address is. */
 const sites = ({ web }: RunningServer): readonly Diagnostic[] =>
   web.sites.flatMap(({ server, text, file }) => {
@@ -125,19 +110,17 @@ const sites = ({ web }: RunningServer): readonly Diagnostic[] =>
         ];
   });
 
-const receivedMail = ({ mail }: RunningServer): readonly Diagnostic[] => {
-  const bytes = mail.mailboxes.reduce((sum, each) => sum + each.bytes, 0);
-  const hasImap = mail.servers.some(({ name, isRunning }) => name === 'dovecot' && isRunning);
-  return bytes === 0 && !hasImap
+/** Mail that people can fetch is replicated: homes.ts. */
+const receivedMail = (server: RunningServer): readonly Diagnostic[] => {
+  const { mailboxes } = server.mail;
+  const bytes = mailboxes.reduce((sum, each) => sum + each.bytes, 0);
+  return bytes === 0 || hasLogins(server)
     ? []
     : [
         warning('twin/mailboxes', {
-          message: hasImap
-            ? 'The mailboxes of Dovecot are not replicated, so they are missing after a failover.'
-            : `Mail that arrives stays on the machine that received it (${sizeText(bytes)} in ${mail.mailboxes.length} mailboxes).`,
-          remedy: hasImap
-            ? 'Add the folders with mailboxes under sync: in relais.yaml. To see where they are: doveconf -n'
-            : 'Let another server receive mail, or forward it: a line such as “root: you@example.org” in /etc/aliases.',
+          message: `Mail that arrives stays on the machine that received it (${sizeText(bytes)} in ${mailboxes.length} mailboxes).`,
+          remedy:
+            'Let another server receive mail, or forward it: a line such as “root: you@example.org” in /etc/aliases.',
         }),
       ];
 };

@@ -1,11 +1,14 @@
 import { expect, it } from 'vitest';
+import type { Secret } from '../../command/secret.ts';
 import { readConfig } from '../../config/read-config.ts';
 import { ownedSites } from '../../config/site-accounts.ts';
 import { valuesOf } from '../../facts/fact.ts';
 import { desiredState } from '../../plan/desired.ts';
 import { withoutContent } from '../../subjects/service-kind.ts';
 import { copyPlan } from './copy/copy-plan.ts';
+import { setPasswords } from './copy/passwords.ts';
 import { needsOfTwin, whyNoRoom } from './copy/room.ts';
+import { whyOtherOwners } from './homes.ts';
 import { movedFolders, unreplicatedSessions } from './moved-folders.ts';
 import { findOnlyOnce } from './only-once.ts';
 import { type RunningServer, serverLooks } from './server.ts';
@@ -344,22 +347,69 @@ it('gives PHP sites their own accounts, unless something else of www-data works 
   expect(sitesOf([['job', '/etc/cron.d/shop', 'www-data', '@daily', 'php /var/www/shop/cron.php', '']])).toEqual([]);
 });
 
-it('replicates the folders of a program that runs as root, and names one that may be its', () => {
-  const now = String(Math.round(Date.now() / 1000));
-  const folder = (path: string, newest = now) => ['folder', path, 'root', 'root', '0755', '3', '900', newest, '0'];
-  const unit = '[Service]\nExecStart=/usr/bin/node /opt/desk/main.js --fonts=/opt/fonts\nStateDirectory=loans\n';
+const folderOf = (path: string, owner = 'root', files = '3') => [
+  'folder',
+  path,
+  owner,
+  owner,
+  '0755',
+  files,
+  '9',
+  '1',
+  '0',
+];
+
+it('replicates the folders of a program that runs as root, however old, also if its unit does not name them', () => {
+  const unit = '[Service]\nExecStart=/usr/bin/node /opt/desk/main.js\nStateDirectory=loans\n';
+  const folders = [
+    ...['/opt/desk', '/opt/other', '/srv/cards', '/srv/shop'].map((path) => folderOf(path)),
+    ...['loans', 'fines', 'cloud', 'gems', 'relais-volumes'].map((name) => folderOf(`/var/lib/${name}`)),
+    folderOf('/srv/shop/uploads', 'shop'),
+  ];
   const server = serverOf({
     units: [
       ['unit', 'front.service', '/etc/systemd/system/front.service', encoded(unit)],
       ['state', 'front.service', 'active', 'enabled'],
     ],
+    ...{ folders, packages: [['installed', 'cloud-init']], logins: [['packaged', '/var/lib/gems']] },
+  });
+  const synced = ['/opt/desk', '/srv/cards', '/var/lib/fines', '/var/lib/loans'];
+  expect(movedFolders(server).synced.map(({ path }) => path)).toEqual(synced);
+  expect(copyPlan(server, serverOf({}), 'web').paths).toEqual(expect.arrayContaining(synced));
+  expect(movedFolders(serverOf({ folders })).synced).toEqual([]);
+});
+
+const officeWith = (program: string): RunningServer =>
+  serverOf({
+    logins: [['server', program, `${program}-core`]],
+    accounts: [
+      ['user', 'anna', '1000', '1000', '/home/anna', '/bin/bash', 'password'],
+      ['user', 'admin', '1001', '1001', '/home/admin', '/bin/bash', 'key'],
+      ['user', 'vmail', '5000', '5000', '/var/vmail', '/usr/sbin/nologin', 'none'],
+    ],
     folders: [
-      ...['/opt/desk', '/opt/other', '/var/lib/loans', '/var/lib/fines'].map((path) => folder(path)),
-      ...['/opt/fonts', '/srv/cards'].map((path) => folder(path, '1')),
-      ['sqlite', '/srv/cards/cards.db', 'root', '4096', '1'],
+      ...[folderOf('/home/anna', 'anna', '0'), folderOf('/var/vmail', 'vmail', '0'), folderOf('/var/mail')],
+      ...[folderOf('/home/admin', 'admin'), folderOf('/home/admin/Maildir', 'admin')],
     ],
   });
-  expect(movedFolders(server).synced.map(({ path }) => path)).toEqual(['/opt/desk', '/srv/cards', '/var/lib/loans']);
-  expect(copyPlan(server, serverOf({}), 'web').paths).toContain('/var/lib/loans');
-  expect(findOnlyOnce(server)).toMatchObject([{ message: expect.stringMatching(/^.var.lib.fines has new files/) }]);
+
+it('replicates what belongs to the people whom a server logs in, but not the keys of an admin', () => {
+  const synced = (program: string) => movedFolders(officeWith(program)).synced.map(({ path }) => path);
+  expect(synced('dovecot').toSorted()).toEqual(['/home/admin/Maildir', '/home/anna', '/var/mail', '/var/vmail']);
+  expect(synced('sshd')).toEqual([]);
+  expect(movedFolders(officeWith('sshd')).copied.map(({ path }) => path)).not.toContain('/var/mail');
+});
+
+it('refuses a second machine on which a mailbox would belong to somebody else', () => {
+  const why = (name: string) =>
+    whyOtherOwners(officeWith('dovecot'), serverOf({ accounts: [['user', name, '1000', '1000', `/home/${name}`]] }));
+  expect(why('debian')?.remedy).toContain('usermod -u 5001 anna');
+  expect(why('anna')).toBeUndefined();
+});
+
+it('sends the passwords of the copied accounts as a secret, and no others', () => {
+  const shadow = 'root:$y$root:1::::::\nanna:$y$anna:1:0:99999:7::20000:\nvmail:!:1::::::\n';
+  const sent = setPasswords(shadow, copyPlan(officeWith('dovecot'), serverOf({}), 'web').accounts);
+  expect((sent.stdin as Secret).reveal()).toBe('anna:$y$anna:20000\n');
+  expect(JSON.stringify(sent)).not.toContain('$y$');
 });

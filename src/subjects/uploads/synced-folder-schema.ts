@@ -74,7 +74,7 @@ export const syncSchema = described(
   z
     .array(z.union([folder(), longForm]))
     .min(1)
-    .max(20),
+    .max(200),
   'Folders on the nodes into which programs write, such as uploads. By default, they are on a mirrored volume, so the other node has each write before the visitor has an answer. Folders of database servers are not allowed.',
   ['/var/www/uploads'],
 );

@@ -11,6 +11,7 @@ import { planParts } from '../hand-over/parts.ts';
 import { inventoryOf } from '../subject-list.ts';
 import { boundChanges } from './bound-folders.ts';
 import { judgeNodes } from './checks.ts';
+import { nodesWithRootFiles } from './folders-of-root.ts';
 import { firstRound } from './onto-volume.ts';
 
 const [uploads, live] = ['/var/www/uploads', '/srv/relais/blog.test/live'];
@@ -121,6 +122,20 @@ describe('an apply', () => {
     ])('and %s begins without Syncthing for it', (_, nodes, prefer) => {
       const first = firstRound(configOf(), observe(...nodes)) ?? configOf();
       expect([placesOf(first), first.services[0]?.prefer]).toEqual([{ volume: [], syncthing: [live] }, prefer]);
+    });
+
+    it.each([
+      ['twin has copied', 'twin', ['web1', 'web2']],
+      ['two machines have by themselves', undefined, []],
+    ])('treats a home that %s', (_, isOfTwin, unmerged) => {
+      const folder = '/home/anna';
+      const seen = { folders: new Map([[folder, { kind: 'folder', user: 'anna', isFilled: true }]]) };
+      const nodes = [undefined, isOfTwin].map((each) => ({
+        elements: new Map(
+          Object.entries({ 'bound-folders': { seen }, own: { kind: 'volume', folder, isOfTwin: each } }),
+        ),
+      }));
+      expect(nodesWithRootFiles(folder, observe(...nodes))).toEqual(unmerged);
     });
 
     it('that has another owner on the other node is checked as any other', () => {

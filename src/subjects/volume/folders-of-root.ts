@@ -1,6 +1,7 @@
 /**
  * Syncthing never runs as root, so nothing merges a folder of root before it moves onto its volume. The volume gets the files of the node that serves, and
- * the other node sets its own aside. So that node has to be the right one.
+ * the other node sets its own aside. So that node has to be the right one. A home that `relais twin` has copied goes the same way: Syncthing
+ * would need a process for each person.
  */
 import type { ClusterConfig, ServiceConfig } from '../../config/cluster-config.ts';
 import { boundFoldersOf } from '../../config/mirrored-folders.ts';
@@ -16,7 +17,12 @@ export const nodesWithRootFiles = (path: string, observed: Observed): readonly s
     const wanted = element?.kind === 'bound-folders' ? element.folders.find((each) => each.path === path) : undefined;
     return folder?.isFilled ? { node, isOfRoot: folder.user === 'root' && wanted?.siteUser === undefined } : [];
   });
-  return filled.every(({ isOfRoot }) => isOfRoot) ? filled.map(({ node }) => node) : [];
+  const hasCopy = ({ node }: { readonly node: string }): boolean =>
+    [...(observed.get(node)?.elements.values() ?? [])].some(
+      (each) => each.kind === 'volume' && each.folder === path && each.isOfTwin,
+    );
+  const isCopiedHome = /^\/home\/[^/]+$/.test(path) && filled.some(hasCopy);
+  return isCopiedHome || filled.every(({ isOfRoot }) => isOfRoot) ? filled.map(({ node }) => node) : [];
 };
 
 /** For the first round of a new cluster: a service starts where its files are, unless both nodes have different ones. */

@@ -4,6 +4,7 @@ import { accountComment } from '../../../config/site-names.ts';
 import { guardFile } from '../../../facts/setup/job-conditions.ts';
 import { isSwitch, ofMachine, ofNode, ofRelaisInEtc } from '../../../facts/setup/of-machine.ts';
 import { isForEachMachine } from '../../../facts/setup/setup.ts';
+import { hasLogins, isHome } from '../homes.ts';
 import { foldersOfStacks, movedFolders, sessionFolders, workFolders } from '../moved-folders.ts';
 import { type MovedSites, movedSites } from '../moved-sites.ts';
 import { ownFiles } from '../own-files.ts';
@@ -38,12 +39,12 @@ export const copyPlan = (running: RunningServer, second: RunningServer, service:
   const folders = movedFolders(server);
   const jobFiles = [...new Set(server.jobs.flatMap((job) => (job.package === undefined ? [job.file] : [])))];
   const keepsCertificates = server.certificates.some(({ file }) => file.startsWith('/etc/letsencrypt/'));
-  // Nothing else brings the files of root before their volume is in use: subjects/volume/folders-of-root.ts
-  const { root = [], other = [] } = Object.groupBy(folders.synced, ({ owner }) =>
-    owner === 'root' ? 'root' : 'other',
+  // Nothing else brings these files before their volume is in use: subjects/volume/folders-of-root.ts
+  const { unmerged = [], other = [] } = Object.groupBy(folders.synced, ({ owner, path }) =>
+    owner === 'root' || (isHome(path) && hasLogins(server)) ? 'unmerged' : 'other',
   );
   const paths = [
-    ...[...ownFiles(server), ...links(server), ...[...folders.copied, ...root].map(({ path }) => path)],
+    ...[...ownFiles(server), ...links(server), ...[...folders.copied, ...unmerged].map(({ path }) => path)],
     ...keysOfAccounts(server, second),
     ...(keepsCertificates ? ['/etc/letsencrypt'] : []),
     ...server.web.sites.flatMap(({ text }) => certificateFiles(text)),

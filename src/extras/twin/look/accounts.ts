@@ -4,7 +4,7 @@ import { script } from '../../../command/command.ts';
 import { programText } from '../../../command/program-text.ts';
 import { accountComment } from '../../../config/site-names.ts';
 import { defineFact } from '../../../facts/fact.ts';
-import { lookBy, numberOf } from './rows.ts';
+import { lookBy, numberOf, readRows } from './rows.ts';
 
 export interface User {
   readonly name: string;
@@ -38,6 +38,28 @@ export const accounts = lookBy('accounts', programText(import.meta.url, './accou
       return { name, id: numberOf(id), members: members.split(' ').filter((each) => each !== '') };
     }),
   };
+});
+
+interface Logins {
+  /** Programs that listen as root, and work as the account that logs in. */
+  readonly servers: readonly { readonly name: string; readonly package: string }[];
+  /** The folders directly in /var/lib that packages brought. */
+  readonly packaged: readonly string[];
+}
+
+/** They only link to PAM, or are for the admins of one machine. */
+const ofMachine = /^(sshd|systemd|apache2|nginx)/;
+
+export const logins = defineFact<Logins>({
+  name: 'logins',
+  ask: script(programText(import.meta.url, './logins.sh')),
+  read: ({ stdout }) => {
+    const rows = readRows(stdout);
+    return {
+      servers: rows('server', 2).flatMap(([name = '', of = '']) => (ofMachine.test(name) ? [] : { name, package: of })),
+      packaged: rows('packaged', 1).map(([path = '']) => path),
+    };
+  },
 });
 
 interface Mail {

@@ -30,7 +30,7 @@ my %left_out = map { ("/var/lib/$_" => 1) } qw(
 );
 my ($files, @folders) = (0);
 # The programs of a person are folders in a home.
-for my $root (qw(/var/www /srv /opt), glob('/home/*'), qw(/root /usr/local /var/lib /data /app /apps /var/vmail)) {
+for my $root (glob '/var/www /srv /opt /home/* /root /usr/local /var/lib /data /app /apps /var/vmail /var/mail') {
     next if -l $root || $file_system{$root};
     opendir my $in, $root or next;
     my @names = sort grep { $_ ne '.' && $_ ne '..' } readdir $in;
@@ -50,7 +50,7 @@ for my $path (map { $$_{sessions} // () } @pools) {
     my @stat = lstat $path;
     part($path, @stat) if -d _;
 }
-for (@folders) { row('folder', @$_{qw(path user group mode files bytes newest running)}) if $$_{files} || $$_{running} }
+for (@folders) { row('folder', @$_{qw(path user group mode files bytes newest running)}) if $$_{files} || $$_{id} }
 row('incomplete') if time > $end;
 
 # The data of MariaDB or PostgreSQL, moved to a larger disk: the database replicates them.
