@@ -82,6 +82,7 @@ const sources: Readonly<Record<string, readonly string[]>> = {
   'stories/cut-moves.': [...ofMoves, ...ofData],
   'stories/hand-over.': [...ofMoves, ...ofData, 'subjects/compose/node'],
   'stories/library.': ['extras/twin', 'extras/level', 'subjects/setup', 'subjects/database/postgresql'],
+  'stories/mail.': ['extras/twin', 'subjects/volume', 'node/relais/volume'],
   'stories/office.': ['extras/twin', 'extras/level', 'subjects/setup', 'subjects/ssh', 'subjects/websites'],
   'stories/installer.': [...ofMoves, 'extras/lab/vm', 'hosts', 'subjects/fencing'],
 };
