@@ -31,8 +31,8 @@ export const settingsSchema = z.object({
 });
 
 export const leftSchema = z.object({
-  /** `conflict`: both nodes have changed them. `pages`: the page or check in `detail` failed with them. `failed`: with the error in `detail`. */
-  why: z.enum(['conflict', 'manual', 'pages', 'failed']),
+  /** `conflict`: both nodes have changed them. `pages`: the page or check in `detail` failed with them. `failed`: with the error in `detail`. `homes`: they belong under `sync:`. */
+  why: z.enum(['conflict', 'manual', 'pages', 'failed', 'homes']),
   /** Paths, and such as `package:NAME`: setup/follow/state.py. That of an installed package is `update:NAME` or `removal:NAME`. */
   keys: z.array(z.string()),
   detail: z.string(),

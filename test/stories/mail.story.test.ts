@@ -5,6 +5,8 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import { expect } from 'vitest';
 import { askSite, doDuring, type Office, type Task } from '../support/staff.ts';
+import { lookUntil } from './look-until.ts';
+import { limitMs, writeFiles } from './scene.ts';
 import type { Site } from './site.ts';
 import { type StoryEvent, tell } from './story.ts';
 
@@ -88,4 +90,33 @@ const powerCut: StoryEvent = {
   },
 };
 
-tell(site, [oneServer, twin, powerCut]);
+const newAccount: StoryEvent = {
+  name: 'a new account',
+  happen: async (scene) => {
+    const [{ on, remedyFor, relais }, { active }] = [scene.admin, await scene.roles()];
+    await on(active, 'useradd --create-home carla; echo carla:carla-pass1 | chpasswd');
+    expect(await remedyFor('These homes are not replicated')).toContain('under sync:');
+    const text = readFileSync(path.join(scene.folder, 'relais.yaml'), 'utf8');
+    writeFiles(scene.folder, { 'relais.yaml': text.replace(/^( +- )\/home\/ben\b/m, '$1/home/carla\n$&') });
+    await relais('apply', '--yes');
+  },
+};
+
+/** Its old mailboxes must neither be shown nor get mail. */
+const behind: StoryEvent = {
+  name: 'a node that is behind',
+  happen: async (scene) => {
+    const office = { ip: scene.network.addresses[0], folder: path.dirname(scene.folder) };
+    const { active, spare } = await scene.roles();
+    await scene.inLab('power', 'off', spare);
+    const isThere = await append('carla', 'INBOX')(office, 'alone');
+    await scene.inLab('power', 'off', active);
+    await scene.powerOn(spare);
+    await lookUntil(async () => void (await askSite(office, 'desk.office.test', '/', 503)), limitMs);
+    await expect(imap(office, 'anna', 'INBOX', '-X', 'NOOP')).rejects.toThrow('connect');
+    await scene.powerOn(active);
+    await lookUntil(async () => expect(await isThere(office)).toBe(true), limitMs);
+  },
+};
+
+tell(site, [oneServer, twin, powerCut, newAccount, behind]);

@@ -71,6 +71,10 @@ export const describeLeft = (
       message: `${host} went back to what it had, because ${visible(detail)} stopped working with these changes of ${serving}: ${list}.`,
       remedy: `If that is a mistake, correct it on ${serving}, before its server reads it.\nIf it is intended: ${level}`,
     },
+    homes: {
+      message: `These homes are not replicated, though those of other people are, so their mail and files would be missing on ${host}: ${list}.`,
+      remedy: `Add them under sync: in ${file}, and apply. If each node should have its own, add them under mayDiffer:.`,
+    },
     failed: {
       message: `${host} could not take these changes of ${serving}: ${list}.`,
       remedy: `If the error below is a mistake in them, correct it on ${serving}. To make them now: ${level}`,

@@ -24,12 +24,13 @@ def replace_table(table: str, content: str, limit_s: float | None = None) -> Non
     load(f"table {table}\ndelete table {table}\n" + (content and f"table {table} {{\n{content}}}\n"), limit_s)
 
 
-def refuse_visitors(table: str, addresses: list[str]) -> None:
-    """For programs without a web server that could answer 503. Health checks pass. No address removes the table."""
+def refuse_visitors(table: str, addresses: list[str], open_ports: tuple[int, ...] = ()) -> None:
+    """For programs that can't answer 503. Health checks pass. No address removes the table."""
     lines = []
     if addresses:
         # Before the addresses of containers are translated.
         lines += ["chain visitors {", "type filter hook prerouting priority raw", "iif lo accept"]
+        lines += [f"tcp dport {port} accept" for port in open_ports]
         for address in addresses:
             match = f"{'ip6' if ':' in address else 'ip'} daddr {address}"
             lines += [f"{match} tcp flags syn / syn,ack reject with tcp reset", f"{match} meta l4proto udp drop"]

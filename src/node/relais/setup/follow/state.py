@@ -127,6 +127,16 @@ class Look:
         skipped = sorted({*self.walk.skipped, *origin["machine"], *origin["bound"]})
         return State(debian=about_machine()["debian"], values=values, skipped=skipped, numbers=numbers)
 
+    def list_forgotten_homes(self, state: State) -> list[str]:
+        """If the home of one person with a password is replicated, a server such as Dovecot works in those of all."""
+        homes = [each.home for each in self.accounts if f"password:{each.name}" in state["values"]]
+        if self.walk.skipped.isdisjoint(homes):
+            return []
+        # relais twin replicates only the folders in the home of somebody who may be an admin.
+        above = {os.path.dirname(path) for path in self.walk.skipped}
+        homes = [each for each in homes if each not in above and not exists(f"{each}/.ssh/authorized_keys")]
+        return [each for each in homes if each.startswith("/home/") and exists(each) and self.walk.counts(each)]
+
     def list_versions(self) -> dict[str, str]:
         """The packages of one source are upgraded together."""
         status = (each for each in text_of("/var/lib/dpkg/status").split("\n\n") if " ok installed\n" in each)

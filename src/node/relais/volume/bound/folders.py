@@ -59,9 +59,10 @@ def take(volume: Volume) -> None:
         except OSError:
             if not is_unused(volume):
                 refuse(volume, "waits")
-                if not volume.settings.get("hasWebServer"):
-                    write_file(f"{volume.run}/closed", "", is_durable=False)
-                    refuse_visitors(f"inet relais_volume_{volume.settings['number']}", addresses_of(volume))
+                write_file(f"{volume.run}/closed", "", is_durable=False)
+                # The web server and ssh read the mark. A server such as Dovecot would use the old files.
+                ports = (22, 80, 443) if volume.settings.get("hasWebServer") else ()
+                refuse_visitors(f"inet relais_volume_{volume.settings['number']}", addresses_of(volume), ports)
                 raise
         finally:
             users.start_stopped(volume, 120)
