@@ -1,5 +1,4 @@
 /** Runs programs on this machine for labs. */
-import { execa } from 'execa';
 import type { CommandResult } from '../../command/command.ts';
 import { LabError } from './lab.ts';
 
@@ -18,6 +17,8 @@ const graceMs = 10_000;
 /** Runs a program. The exit code is 127 if it does not exist, and 124 after a timeout. */
 export const askTool = async (argv: readonly string[], options: ToolOptions = {}): Promise<CommandResult> => {
   const [program = '', ...words] = argv;
+  // Each command that reads a relais.yaml loads this file, and few of them run a program.
+  const { execa } = await import('execa');
   const startedAt = performance.now();
   const running = execa(program, words, {
     reject: false,
