@@ -52,6 +52,13 @@ describe('the command line', { timeout: 60_000 }, () => {
     });
   });
 
+  it('is built as a script in ASCII, which loads faster. Write other characters of a regular expression as \\u', async () => {
+    await relais('--version');
+    const dist = path.resolve(program, '../../dist');
+    const [name = ''] = /program-\w+\.js/.exec(readFileSync(path.join(dist, 'relais.js'), 'utf8')) ?? [];
+    expect(readFileSync(path.join(dist, name), 'utf8').match(/\P{ASCII}+/gu)).toBeNull();
+  });
+
   it('ends with 1 and a word where its output can’t be written', async () => {
     const { code, err } = await run('sh', '-c', '"$0" schema > /dev/full', program);
     expect(code).toBe(1);

@@ -1,4 +1,4 @@
-/** Reads the Python package for the nodes. scripts/build.mjs puts the texts themselves in the place of this file. */
+/** Reads the Python package for the nodes. scripts/build.mjs replaces this file, and packs the texts beside the program. */
 // biome-ignore lint/style/noRestrictedImports: reads a part of relais itself, as an import does.
 import { globSync, readFileSync } from 'node:fs';
 

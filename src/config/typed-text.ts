@@ -34,12 +34,18 @@ const sectionOf = (lines: readonly string[], at: number): string =>
     .flatMap((line) => /^([\w-]+)\s*:/.exec(line)?.[1] ?? [])
     .at(-1) ?? '';
 
+const closingQuotes = '“”„‟«»‘’';
+const quotes = `${closingQuotes}‚`;
+
+/** Made of strings, because the build escapes only those: see src/cli/code-cache.ts. */
+const inTypographicQuotes = new RegExp(
+  String.raw`(?:^\s*(?:- )?|[:,[{] ?)([${quotes}][^${quotes}"']*[${closingQuotes}])\s*(?:[:,\]}]|$)`,
+);
+
 /** Finds values and keys that begin and end with typographic quotes. Inside a text they are valid. */
 const typographicQuotes = (lines: readonly string[], file: string): readonly Diagnostic[] =>
   lines.flatMap((line, at) => {
-    const quoted = /(?:^\s*(?:- )?|[:,[{] ?)([“”„‟«»‘’‚][^“”„‟«»‘’‚"']*[“”„‟«»‘’])\s*(?:[:,\]}]|$)/.exec(
-      withoutComment(line),
-    );
+    const quoted = inTypographicQuotes.exec(withoutComment(line));
     if (quoted?.[1] === undefined || !ownSections.has(sectionOf(lines, at))) return [];
     return [
       fault('config/typographic-quotes', {
