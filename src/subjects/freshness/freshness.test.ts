@@ -157,6 +157,15 @@ it('counts from the first try where the work never succeeds', () => {
   expect(lateNow()).toEqual([['relais-backup.timer', 28]]);
 });
 
+it('takes several notes in one call, each with its own begin', () => {
+  const other = ['relais-backup.timer:other', ...backup.slice(1)];
+  expect(call('several', ...backup, 'begin', ...other)).toBe('0');
+  boot('a', 38 * hour);
+  expect(lateNow()).toHaveLength(2);
+  call('several', 'begin', ...backup, ...other);
+  expect(lateNow()).toEqual([['relais-backup.timer', 28]]);
+});
+
 /** The messages of two looks in a row: what only one of them finds is nothing to wake somebody for. */
 const messages = (): readonly string[] => {
   for (const _ of ['first', 'second']) expect(call('watch')).toBe('0');

@@ -3,6 +3,7 @@
   due NAME SECONDS WHAT REMEDY         done just now, and wanted again within SECONDS
   due begin NAME SECONDS WHAT REMEDY   the same, but only if there is no note yet: type it before the work,
                                        or when it is set up. Otherwise work that never succeeds is never late
+  due several [begin] NAME …           any number of both in a row: the start of Python costs more than a note
   due watch                            for the timer: sends an alert when something becomes late,
                                        and when it works again; see troubles.py.
                                        It also records the last minute: load.py
@@ -38,6 +39,12 @@ def main() -> None:
                 others = [each for each in troubles if not each.key.startswith("visitors ")]
                 record_minute(each.alert.removesuffix(f" {MORE}") for each in others)
                 send_alerts(troubles)
+            case ["several", *words]:
+                while words:
+                    keeps_earlier = words[0] == "begin"
+                    words = words[1:] if keeps_earlier else words
+                    note(words[:4], keeps_earlier=keeps_earlier)
+                    words = words[4:]
             case ["begin", *words]:
                 note(words, keeps_earlier=True)
             case words:

@@ -38,10 +38,12 @@ def report_freshness(reported_at: float | None) -> float | None:
         "clock": (not lasts("clock"), "Setting the clock, which dates the backups,"),
         "whole": (not lasts("sqlite", "base", "fill", "emptied", "filter", "volume"), "A part of the off-site backup"),
     }
+    words: list[str] = []
     for name, (is_good, what) in notes.items():
         # The first backup may take hours.
-        words = [f"{UNIT}:{name}", "180" if is_good else "14400", what, "See why: relais status"]
-        succeeds_soon(f"{PROGRAMS}/due", *([] if is_good else ["begin"]), *words)
+        start = [f"{UNIT}:{name}", "180"] if is_good else ["begin", f"{UNIT}:{name}", "14400"]
+        words += [*start, what, "See why: relais status"]
+    succeeds_soon(f"{PROGRAMS}/due", "several", *words)
     return time.monotonic()
 
 
