@@ -31,6 +31,6 @@ class Settings(TypedDict):
 
 
 class Left(TypedDict):
-    why: Literal["conflict", "manual", "pages", "failed"]
+    why: Literal["conflict", "manual", "pages", "failed", "homes"]
     keys: list[str]
     detail: str
