@@ -96,8 +96,8 @@ class Visitors:
         table = f"table {self.table}"
         return load(f"{table}\ndelete {table}\n{table} {{\n{rules}}}\n{self.print_additions('held', self.visited)}")
 
-    def finish_requests(self) -> int:
-        """Requests under way come to their end, for 5 s at most, and downloads go on. Returns the count of cut uploads.
+    def finish_requests(self, patience_s: float = 5) -> int:
+        """Requests under way get this time to end, and downloads go on. Returns the count of cut uploads.
 
         The time in which they wait for a mirrored volume does not count.
 
@@ -114,7 +114,7 @@ class Visitors:
                 peer, waited_s = each.split_peer(), time.monotonic() - began
                 if peer is None or (each.unsent_bytes > 0 and waited_s > 1 + excused_s):
                     continue
-                if is_awaited(each, waited_s, excused_s):
+                if is_awaited(each, waited_s, patience_s + excused_s):
                     is_busy = True
                 elif peer not in ended:
                     ended.add(peer)
@@ -142,8 +142,8 @@ class Visitors:
         return "".join(f"add element {self.table} {name}_{kind_of(each)} {{ {each} }}\n" for each in elements)
 
 
-def is_awaited(connection: Connection, waited_s: float, excused_s: float) -> bool:
-    if waited_s < 5 + excused_s and connection.is_at_work():
+def is_awaited(connection: Connection, waited_s: float, patience_s: float) -> bool:
+    if waited_s < patience_s and connection.is_at_work():
         return True
     # A browser often asks for more as soon as it has an answer.
     # With TLS 1.3 the server speaks last while it works on the first request.

@@ -25,6 +25,8 @@ from relais.volume.rsync import copy_changing_files, copy_files, measure
 
 # On the volume: files on their way onto it, and off it.
 ARRIVING, LEAVING = "/.arriving", "/.leaving"
+# A request that outlasts this finds its folder read-only. A folder moves only once, so it may be longer than in a move.
+PATIENCE_S = 20
 # site_content/site.py
 VERSIONS_OF_SITE = "trusted.relais.from"
 
@@ -201,7 +203,7 @@ def visitors_held(volume: Volume) -> Iterator[None]:
         if not os.path.exists(mark_of(volume)):
             visitors.end_keep_alive()
             if visitors.hold(has_moved=False):
-                visitors.finish_requests()
+                visitors.finish_requests(PATIENCE_S)
         stack.enter_context(volume.lock("folders"))
         if not volume.is_mounted() or read_text(mark_of(volume)) == RELEASED:
             raise Failed(f"The volume {volume.name} has left this node.")
