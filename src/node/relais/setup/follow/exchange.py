@@ -220,12 +220,12 @@ def skip_refused(wanted: Wanted) -> tuple[list[Refusal], dict[str, str | None]]:
 
 
 def try_changes(link: Link, wanted: Wanted, own: State, serving: State, settings: Settings) -> Left | None:
-    def ask_outside(urls: Collection[str]) -> list[str]:
+    def ask_outside(urls: Collection[str]) -> dict[str, int]:
         """If that node is gone, this one has its visitors, and its own checks decide."""
         with suppress(OSError):
             link.send(pages=list(urls))
-            return list(link.receive()["served"])
-        return list(urls)
+            return dict(link.receive()["served"])
+        return dict.fromkeys(urls, pages.SERVED)
 
     def fetch(names: list[str]) -> None:
         with tempfile.NamedTemporaryFile(dir=HOME) as debs:

@@ -13,8 +13,10 @@ from relais.system.process import attempt
 START_S, ERROR_S = 100, 20
 # A slow page is checked every five seconds.
 CHECK_S = 7
-# Returns those of the URLs that the other node gets from this one.
-AskOutside = Callable[[Collection[str]], list[str]]
+# A page that writes gives HTTP 500 next to PostgreSQL's standby. That still shows that visitors reach its program.
+REFUSED, REACHED, SERVED = range(3)
+# Returns what the other node gets from this one, for each URL.
+AskOutside = Callable[[Collection[str]], dict[str, int]]
 
 
 def read_results() -> dict[str, str]:
@@ -24,12 +26,17 @@ def read_results() -> dict[str, str]:
     return {path: words[1] for path, words in lines.items() if len(words) > 1 and uptime_s - int(words[0]) < 15}
 
 
-def ask(urls: Collection[str], address: str) -> list[str]:
-    """Returns those that the node at this address serves. A password is no refusal."""
+def ask(urls: Collection[str], address: str) -> dict[str, int]:
+    """Returns how well the node at this address serves each."""
     how = ("--silent", "--insecure", "--globoff", "--location", "--noproxy", "*", "--max-time", str(START_S))
     there = ("--connect-to", f"::[{address}]:" if ":" in address else f"::{address}:", "--user-agent", "relais")
     output = ("--proto", "=http,https", "--output", "/dev/null", "--write-out", "%{http_code}")
-    return [url for url in urls if re.fullmatch(r"[23]..|401", attempt("curl", *how, *there, *output, "--", url).text)]
+    return {url: grade(attempt("curl", *how, *there, *output, "--", url).text) for url in urls}
+
+
+def grade(status: str) -> int:
+    """A password is no refusal."""
+    return SERVED if re.fullmatch(r"[23]..|401", status) else REACHED if status == "500" else REFUSED
 
 
 class Pages:
@@ -37,15 +44,18 @@ class Pages:
 
     def __init__(self, ask_outside: AskOutside) -> None:
         self.ask_outside = ask_outside
-        self.checks = [path for path, result in read_results().items() if result == "well"]
-        answers = "".join(read_text(f"{path.removesuffix('.seen')}.answers") for path in self.checks)
-        self.urls = ask_outside(sorted(set(re.findall(r"(?m)^[234]\d\d (\S+)$", answers))))
+        results = read_results()
+        self.checks = [path for path, result in results.items() if result == "well"]
+        # One page that fails must not leave the others of its server untested.
+        answers = "".join(read_text(f"{path.removesuffix('.seen')}.answers") for path in results)
+        urls = sorted(set(re.findall(r"(?m)^(?:[234]\d\d|500) (\S+)$", answers)))
+        self.grades = {url: each for url, each in ask_outside(urls).items() if each != REFUSED}
 
     def find_broken(self) -> str:
         """Returns the name of one that no longer works, or nothing."""
         began = time.monotonic()
         while True:
-            refused = set(self.urls) - set(self.ask_outside(self.urls))
+            refused = {url for url, each in self.ask_outside(self.grades).items() if each < self.grades[url]}
             time.sleep(CHECK_S)
             results = read_results()
             failing = {path: results.get(path) for path in self.checks if results.get(path) != "well"}
