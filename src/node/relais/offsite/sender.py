@@ -36,6 +36,7 @@ from relais.offsite.volumes import marks_of_volumes, refuse_old_volumes
 from relais.system.locks import is_worked_on
 from relais.system.output import log
 from relais.system.package import Inputs
+from relais.system.paths import BEHIND
 
 TEST_UNIT = "relais-offsite-test.service"
 EVERY_S = 20
@@ -227,7 +228,8 @@ def start_weekly_test() -> float:
         is_wanted = not last_sunday() <= last["at"] <= now or (has_failed(last) and now - last["at"] > 21600)
     else:
         is_wanted = now - state["beganAt"] >= IDLE_S
-    if is_wanted and is_worked_on():
+    # A node that is behind can't make the backup that the test begins with.
+    if is_wanted and (is_worked_on() or glob.glob("*", root_dir=BEHIND)):
         return 60
     is_free = TURN.is_own and (not TURN.is_serving or SERVING_SENDS or len(SETTINGS["nodes"]) == 1)
     if is_wanted and is_free and is_sending() and not is_trial_running():
