@@ -48,17 +48,17 @@ describe('of e6e91a3a', () => {
 
 describe('of aa0908d7', () => {
   it('what a spare has agreed on with the node that serves', async () => {
-    // Since then, the node that serves has changed both files. The nodes never had the same /etc/motd.
+    // Since then, the node that serves has changed both files. The nodes never had the same /etc/motd. A package gets its version.
     const program = `from relais.setup.follow import decide, exchange
 from relais.system.files import read_json
 record = read_json(given + exchange.record_file("one"))
-same = {"account:ada": "ada:/home/ada:/bin/bash", "package:curl": "chosen"}
+same = {"account:ada": "ada:/home/ada:/bin/bash", "package:curl": "chosen 8.14"}
 own, serving = (
     {"debian": "13", "values": {**same, "/etc/shop.conf": conf, "/etc/motd": motd}, "skipped": [], "numbers": {}}
     for conf, motd in (("9d7dbc3bcd69", "two"), ("new", "one"))
 )
 agreed = decide.settle(own, serving, record["agreed"])
-print(json.dumps([record["id"], agreed == record["agreed"], decide.decide(own, serving, agreed).wanted]))`;
+print(json.dumps([record["id"], agreed == record["agreed"] | {"package:curl": "8.14"}, decide.decide(own, serving, agreed).wanted]))`;
     expect(await python(program, at('aa0908d7/two'))).toEqual(['54839afd008649e1', true, { '/etc/shop.conf': 'new' }]);
   });
 });

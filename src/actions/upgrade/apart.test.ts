@@ -25,7 +25,7 @@ const changesOf = async (engines: string, fails: string, scripts = ':') => {
   using folder = mkdtempDisposableSync(`${tmpdir()}/relais-apart-`);
   const program = (name: `./${string}`): string =>
     tools +
-    programText(import.meta.url, name)
+    programText(new URL('../../plan/elements/', import.meta.url).href, name)
       .replaceAll(/\/var\/(tmp|lib)/g, folder.path)
       .replaceAll('mariadb-dump', 'mariadb_dump');
   const changes = `${folder.path}/changes`;

@@ -38,9 +38,9 @@ def main() -> None:
 def run_for_folders(verb: str = "", name: str = "", *words: str) -> bool:
     """Returns whether it is a verb for the volume of a service. Each loads only what it needs."""
     if verb in ("take", "release", "finish", "follow") and Volume(name).bound:
-        from relais.volume.bound import folders
+        from relais.volume.bound import following
 
-        folders.VERBS[verb](Volume(name))
+        following.VERBS[verb](Volume(name))
     elif verb in ("settle", "adopt", "adopted", "borrow", "return", "lend"):
         from relais.volume.bound import apply
 

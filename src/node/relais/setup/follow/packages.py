@@ -94,6 +94,7 @@ def carry_out(change: Change, serving: State) -> None:
     # apt takes each package that it was given for chosen.
     values = serving["values"]
     names = [name for name in change.new if not values.get(f"package:{name}", "").startswith("chosen")]
+    names += [name for name in change.upgraded if values.get(f"package:{name}", "").startswith("automatic")]
     if names:
         run("apt-mark", "auto", *names)
 

@@ -16,7 +16,7 @@ from relais.system.files import remove, touch
 from relais.system.process import Failed, start, succeeds
 from relais.system.waiting import wait_until
 from relais.volume import fill, syncthing
-from relais.volume.bound import folders, spare, users
+from relais.volume.bound import folders, following, spare, users
 from relais.volume.drbd import read_drbd
 from relais.volume.places import Volume
 from relais.volume.record import load_own
@@ -36,7 +36,7 @@ def settle(volume: Volume) -> None:
         await_complete(volume)
     if folders.needs_work(volume):
         await_complete(volume)
-        folders.follow(volume, folders.list_wanted(volume))
+        following.follow(volume, folders.list_wanted(volume))
 
 
 def adopt(volume: Volume) -> None:
@@ -52,7 +52,7 @@ def adopt(volume: Volume) -> None:
             raise Failed("Syncthing does not stop.")
 
     try:
-        folders.follow(volume, volume.bound, stop_copies)
+        following.follow(volume, volume.bound, stop_copies)
     finally:
         syncthing.end_for(spare.list_copies(volume))
         for user in (each for each in owners if os.path.exists(f"/etc/relais/files/{each}.xml")):

@@ -4,29 +4,24 @@ While they may be missing, a mark in paths.BEHIND lets the web server answer 503
 """
 
 import os
-import shutil
-from collections.abc import Callable, Collection, Iterator
-from contextlib import ExitStack, contextmanager, suppress
+from collections.abc import Collection
+from contextlib import suppress
 
 from relais.contracts.volume import BoundFolder
 from relais.system import answer_queue
 from relais.system.addresses import find_held
-from relais.system.files import read_text, remove, sync_path, write_file
-from relais.system.held_visitors import Visitors
+from relais.system.files import read_text, remove, write_file
 from relais.system.nftables import refuse_visitors
 from relais.system.paths import BEHIND
-from relais.system.process import Failed, run
 from relais.volume import direct, fill, mount
 from relais.volume.bound import mounts, owners, spare, users
 from relais.volume.drbd import read_drbd
 from relais.volume.places import RELEASED, Volume
 from relais.volume.record import load_own
-from relais.volume.rsync import copy_changing_files, copy_files, measure
+from relais.volume.rsync import copy_files, measure
 
 # On the volume: files on their way onto it, and off it.
 ARRIVING, LEAVING = "/.arriving", "/.leaving"
-# A request that outlasts this finds its folder read-only. A folder moves only once, so it may be longer than in a move.
-PATIENCE_S = 20
 # site_content/site.py
 VERSIONS_OF_SITE = "trusted.relais.from"
 
@@ -166,7 +161,7 @@ def queue_answers(volume: Volume) -> None:
     answer_queue.keep(volume.settings["number"], answer_queue.of_addresses(addresses_of(volume)))
 
 
-# ---- Onto the volume, and off it ----
+# ---- Onto the volume ----
 def move_onto_volume(volume: Volume, paths: Collection[str]) -> None:
     try:
         for path in paths:
@@ -192,25 +187,6 @@ def make_draft(volume: Volume, path: str) -> str:
     return draft
 
 
-@contextmanager
-def visitors_held(volume: Volume) -> Iterator[None]:
-    """Has the lock `folders`. Raises Failed if the address has left meanwhile."""
-    # After `relais twin`, they come to the node's own address until the DNS is changed.
-    ports = ["80", "443"] if volume.settings.get("hasWebServer") else []
-    visitors = Visitors([*addresses_of(volume), *ports], f"volume{volume.settings['number']}")
-    with ExitStack() as stack:
-        stack.callback(visitors.release)
-        if not os.path.exists(mark_of(volume)):
-            visitors.end_keep_alive()
-            if visitors.hold(has_moved=False):
-                visitors.finish_requests(PATIENCE_S)
-        stack.enter_context(volume.lock("folders"))
-        if not volume.is_mounted() or read_text(mark_of(volume)) == RELEASED:
-            raise Failed(f"The volume {volume.name} has left this node.")
-        stack.callback(users.start_stopped, volume, 120)
-        yield
-
-
 def is_serving(volume: Volume) -> bool:
     return bool(find_held([volume.settings["address"]])) and read_text(mark_of(volume)) != RELEASED
 
@@ -226,77 +202,3 @@ def list_dropped(volume: Volume) -> list[str]:
 def needs_work(volume: Volume) -> bool:
     is_behind = os.path.exists(mark_of(volume))
     return is_serving(volume) and bool(is_behind or list_dropped(volume) or list_unbound(list_wanted(volume)))
-
-
-def follow(volume: Volume, wanted: Collection[BoundFolder], before_pause: Callable[[], None] = lambda: None) -> None:
-    """On a node that serves: the volume gets these folders, and gives back those that its settings have no more."""
-    with volume.lock("fill"):
-        with volume.lock("folders"):
-            unbound = list_unbound(wanted)
-            if not is_serving(volume) or not (unbound or needs_work(volume)):
-                return
-            if wanted or not is_before_volume(volume):
-                mount_for(volume, wanted)
-            elif not list_dropped(volume):
-                admit(volume)
-                return
-            views = {path: mounts.open_plain(volume, path) for path in unbound if not has_folder(volume, path)}
-        give_back(volume, list_dropped(volume))
-        if views:
-            shutil.rmtree(volume.folder + ARRIVING, ignore_errors=True)
-            direct.make_room(volume, shutil.disk_usage(volume.folder).used + measure(*views.values()))
-        for path, plain in views.items():
-            copy_changing_files(plain, make_draft(volume, path))
-        if unbound or os.path.exists(mark_of(volume)):
-            before_pause()
-            with visitors_held(volume):
-                bind(volume, wanted)
-                admit(volume)
-
-
-def give_back(volume: Volume, paths: Collection[str]) -> None:
-    """Each becomes a plain folder again, with all its files. The volume is mounted."""
-    if not paths:
-        return
-    with volume.lock("plain"):
-        with volume.lock("folders"):
-            for path in paths:
-                if has_folder(volume, path):
-                    os.makedirs(path, exist_ok=True)
-            views = {path: mounts.open_plain(volume, path) for path in paths if os.path.isdir(path)}
-        moving = {path: plain for path, plain in views.items() if has_folder(volume, path)}
-        for path, plain in moving.items():
-            owners.renumber(volume.folder + path)
-            spare.save_changes(volume, {"path": path, "except": []}, plain, volume.folder + path)
-            try:
-                copy_changing_files(volume.folder + path, plain)
-            finally:
-                spare.note_equal(volume, path)
-        with visitors_held(volume):
-            users.pause_checks(volume)
-            users.end_users(volume, list(moving), spares_logins=False)
-            try:
-                for path, plain in moving.items():
-                    mounts.change_to(volume, path, mounts.COVERED)
-                    copy_files(volume.folder + path, plain)
-                    run("rm", "-rf", volume.folder + LEAVING)
-                    os.rename(volume.folder + path, volume.folder + LEAVING)
-                    direct.commit(volume)
-            finally:
-                for path in paths:
-                    if has_folder(volume, path):
-                        spare.note_equal(volume, path)
-                        mounts.change_to(volume, path, mounts.BOUND)
-                    else:
-                        spare.forget(volume, path)
-                        mounts.change_to(volume, path, mounts.PLAIN)
-        run("rm", "-rf", volume.folder + LEAVING)
-        sync_path(volume.folder)
-
-
-VERBS: dict[str, Callable[[Volume], None]] = {
-    "take": take,
-    "release": release,
-    "finish": finish,
-    "follow": lambda volume: follow(volume, list_wanted(volume)),
-}

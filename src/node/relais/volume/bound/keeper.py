@@ -9,7 +9,7 @@ from relais.system.files import read_text, touch
 from relais.system.paths import PROGRAMS, only_copy_until
 from relais.system.process import STDOUT, Failed, Process, start, succeeds
 from relais.volume import disks, syncthing
-from relais.volume.bound import folders, mounts, owners, spare
+from relais.volume.bound import folders, following, mounts, owners, spare
 from relais.volume.drbd import Drbd
 from relais.volume.places import Volume
 from relais.volume.record import load_own
@@ -76,7 +76,7 @@ class Keeper:
         volume = self.volume
         with volume.lock("fill"):
             if volume.is_mounted() and folders.is_serving(volume):
-                folders.give_back(volume, spare.list_copies(volume))
+                following.give_back(volume, spare.list_copies(volume))
                 return
             if volume.node in load_own(volume).record.complete and spare.list_copies(volume):
                 with suppress(OSError):
