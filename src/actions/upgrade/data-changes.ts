@@ -133,7 +133,7 @@ export const startApplications = (hosts: readonly Host[], on: WorkContext, { sig
     for (const host of hosts)
       for (const page of on.config.services.filter(({ name }) => isCarried(name, host)).flatMap(pagesOf))
         for (let printed = ''; ; await pause(1000)) {
-          const answer = await askAsHealthCheck(host, { ...page, ip: '127.0.0.1', answerMs: 60_000 });
+          const answer = await askApplication(host, { ...page, ip: '127.0.0.1', answerMs: 60_000 });
           if (answer?.kind === 'answered' && answer.status < 500) break;
           const why = `${page.site} gives ${answer?.kind === 'answered' ? `HTTP ${answer.status}` : 'no answer'} on ${host.name}`;
           signal.throwIfAborted();
@@ -142,6 +142,14 @@ export const startApplications = (hosts: readonly Host[], on: WorkContext, { sig
           printed = why;
         }
   });
+
+/** A site with its own configuration may lead all visitors to https, whatever is wrong with its application. */
+export const askApplication: typeof askAsHealthCheck = async (host, page) => {
+  const plain = await askAsHealthCheck(host, page);
+  if (page.port !== 80 || plain?.kind !== 'answered' || Math.floor(plain.status / 100) !== 3) return plain;
+  const secured = await askAsHealthCheck(host, { ...page, port: 443, scheme: 'https' });
+  return secured?.kind === 'answered' ? secured : plain;
+};
 
 const notAnswering = (host: string, why: string, site: string) =>
   fault('upgrade/application-fails', {
