@@ -37,6 +37,7 @@ const exceptions: Readonly<Record<string, string>> = {
   'node/relais/setup/follow/exchange.py': 'an empty file in /run',
   'node/relais/valkey/servers.py': 'set-aside syncs it next',
   'node/relais/visitors/unserved.py': onlyMoves,
+  'node/relais/volume/bound/folders.py': 'direct.commit syncs the volume next',
   'actions/known-agents.ts': 'a cache: a file that can’t be read is ignored',
   'actions/upgrade/restore-point.ts': onlyMoves,
   'checks/cluster.ts': 'a remedy for the admin',
