@@ -46,10 +46,9 @@ export const powerCutWithLag: StoryEvent = {
   name: 'power cut',
   happen: async (scene) => {
     const { active, spare } = await scene.roles();
-    await cutPower(scene, async () => {
-      await scene.admin.on(active, stallCopies);
-      await scene.admin.on(active, stallReplication, spare);
-    });
+    // At once, because a member that does not confirm is given up after some seconds: docs/decisions/answers.md
+    const stall = `(${stallCopies}) &\n${stallReplication}\nwait $!`;
+    await cutPower(scene, async () => void (await scene.admin.on(active, stall, spare)));
     await deleteKeysSetAside(scene, active);
   },
 };
