@@ -30,6 +30,10 @@ const clusterPackages = ['corosync', 'pacemaker', 'pacemaker-cli-utils', 'resour
 /** corosync.conf(5), mcastport: link 0 uses port 5405, and each further link the next port. */
 const corosyncPorts = ({ links }: NodeConfig): string => `5404-${5404 + Math.max(links.length, 1)}`;
 
+/** `relais twin` writes the server with the visitors first. Several services without `prefer:` spread over the nodes. */
+const firstNodesOf = ({ services, nodes }: ClusterConfig): readonly string[] =>
+  services.flatMap(({ prefer }) => prefer ?? (services.length === 1 ? (nodes[0]?.name ?? []) : []));
+
 const nodeElements = (config: ClusterConfig, node: NodeConfig, expansion: Expansion): readonly Element[] => {
   const about = { node: node.name, origin: node.place };
   const peers = config.nodes.filter((other) => other.name !== node.name).flatMap((other) => other.links);
@@ -37,6 +41,7 @@ const nodeElements = (config: ClusterConfig, node: NodeConfig, expansion: Expans
   const names = { ...about, kind: 'block', label: config.cluster, lines } as const;
   const openings = subjects.flatMap((subject) => subject.openings?.(config, node) ?? []);
   const closed = closedOnNode(config, openings, about);
+  const firstNodes = firstNodesOf(config);
   const ofSubjects = expansion.elements.filter((element) => element.node === node.name);
   const packages = [
     ...new Set([...clusterPackages, ...expansion.packages, ...(closed.length > 0 ? ['nftables'] : [])]),
@@ -69,7 +74,10 @@ const nodeElements = (config: ClusterConfig, node: NodeConfig, expansion: Expans
     ...packPrograms(node.name, config.place, [...closed, ...ofSubjects]),
     { ...about, kind: 'unit', unit: 'corosync.service', enabled: true, active: true },
     ...subjects.flatMap(({ unitsBeforePacemaker }) => unitsBeforePacemaker?.(config, node) ?? []),
-    { ...about, kind: 'unit', unit: 'pacemaker.service', enabled: true, active: true, start: 'with quorum' },
+    {
+      ...{ ...about, kind: 'unit', unit: 'pacemaker.service', enabled: true, active: true, start: 'with quorum' },
+      ...(firstNodes.length > 0 && !firstNodes.includes(node.name) && { isLast: true }),
+    },
   ];
 };
 

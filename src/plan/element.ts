@@ -111,6 +111,8 @@ export interface UnitElement extends OnNode {
    * quorum, Pacemaker would stop what visitors use on this node. `before databases`: they need it to reach each other.
    */
   readonly start?: 'patient' | 'with quorum' | 'before databases';
+  /** Pacemaker, on a node where no service should begin. Alone, it would take their addresses at once. */
+  readonly isLast?: true;
   /** Ignored on machines without this unit, because other releases have another name for it. */
   readonly only?: 'where installed';
   /** The same program in later releases. Ignored on machines with one of these units, which an upgrade of Debian leaves this unit beside. */

@@ -87,6 +87,7 @@ const tools: readonly Tool[] = [
   { words: /^systemctl daemon-reload/, runStep: () => ({ effects: [] }) },
   // Waits for quorum before Pacemaker starts.
   { words: 'corosync-quorumtool -s | grep', runStep: () => ({ effects: [] }) },
+  { words: 'corosync-cpgtool | grep', runStep: () => ({ effects: [] }) },
   { words: saveToDiskInShell, runStep: () => ({ effects: [] }) },
   { words: comparePages, runStep: () => ({ effects: [] }) },
   {

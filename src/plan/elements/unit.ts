@@ -74,10 +74,21 @@ until corosync-quorumtool -s | grep -q '^Quorate: *Yes'; do
   sleep 0.5
 done`;
 
-const startOf = ({ unit, start }: UnitElement): readonly Command[] =>
+/** Each Pacemaker's controller joins this group. The other node may be off. One that has an address already must not be late. */
+const awaitOtherPacemaker = `turn=0
+until corosync-cpgtool | grep -q '^crmd' || [ -s /var/lib/relais/own-addresses ] || [ $turn -ge 150 ]; do
+  turn=$((turn + 1))
+  sleep 0.2
+done`;
+
+const startOf = ({ unit, start, isLast }: UnitElement): readonly Command[] =>
   start === 'patient'
     ? [script(startPatiently, unit)]
-    : [...(start === 'with quorum' ? [script(awaitQuorum)] : []), command('systemctl', 'start', unit)];
+    : [
+        ...(start === 'with quorum' ? [script(awaitQuorum)] : []),
+        ...(isLast ? [script(awaitOtherPacemaker)] : []),
+        command('systemctl', 'start', unit),
+      ];
 
 export const unitKind: ElementKind<UnitElement> = {
   kind: 'unit',
