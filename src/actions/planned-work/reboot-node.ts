@@ -25,6 +25,7 @@ export const rebootNode = async (node: string, on: WorkContext, context: ActionC
     await rebootMachine(hostOf(on, node), address, on, context);
     await awaitMember(node, on, context);
   });
+  await on.lockAgain?.(hostOf(on, node));
 };
 
 /** Returns when the machine accepts logins again. */

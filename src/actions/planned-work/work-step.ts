@@ -30,6 +30,8 @@ export interface WorkContext {
   /** Called after services have moved. */
   readonly onHandOver?: (times: readonly PartTime[]) => void;
   readonly onCutUploads?: (count: number) => void;
+  /** A reboot ends the node's lock. Work that reboots each node would have none left. */
+  readonly lockAgain?: (host: Host) => Promise<void>;
 }
 
 export interface WorkOutcome {

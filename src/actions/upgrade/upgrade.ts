@@ -1,8 +1,10 @@
 /** Upgrades Debian's packages on all nodes, one after the other, while the others serve. Continues an interrupted upgrade. */
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
+import type { Host } from '../../hosts/host.ts';
 import { stream } from '../../progress/progress.ts';
 import { runStep, StepFailed } from '../../progress/run-step.ts';
+import { type Lock, takeLock } from '../../work/lock/take-lock.ts';
 import type { Verdict } from '../../work/status/cluster-status.ts';
 import type { ActionContext } from '../action-context.ts';
 import { lockReached } from '../lock-nodes.ts';
@@ -93,16 +95,22 @@ export const underLock = async <Result>(
   const askPage = context.askPage ?? pageAsker();
   const lock = await lockReached(hosts, config, { doing: 'upgrade', waitMs }, context);
   if (!('release' in lock)) return context.signal.aborted ? { kind: 'interrupted' } : { kind: 'locked', by: lock };
+  const locks: Lock[] = [lock];
+  const lockAgain = async (host: Host): Promise<void> => {
+    const taken = await takeLock(new Map([[host.name, host]]), lock.holder, { signal: context.signal });
+    if (!('release' in taken)) throw new StepFailed(taken);
+    locks.push(taken);
+  };
   try {
     const result = await context.follow(
       stream(async (report) =>
-        work({ config, hosts, report, askPage, before: await lookAgain({ config, hosts, askPage }) }),
+        work({ config, hosts, report, askPage, lockAgain, before: await lookAgain({ config, hosts, askPage }) }),
       ),
     );
     return { kind: 'carried out', result };
   } finally {
     context.leaves?.(undefined);
-    await lock.release();
+    await Promise.all(locks.map((each) => each.release()));
   }
 };
 

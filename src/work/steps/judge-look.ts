@@ -146,7 +146,6 @@ const lasting = new Set([
   ...['status/failed-action', 'status/unmanaged', 'status/disabled', 'status/unknown-node', 'status/unknown-member'],
   ...['status/left-over-move', 'status/maintenance', 'status/node-maintenance', 'status/node-standby'],
   ...['apply/unconfirmed', 'apply/was-rolled-back', 'status/disk-scarce', 'status/inodes-scarce', 'status/clock'],
-  // An upgrade that has rebooted each node holds no lock there any more, and so looks cut off to itself.
   'status/upgrade-cut-off',
   ...codesOf('lasts'),
   ...codesOf('harmless'),
