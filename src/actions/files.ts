@@ -105,10 +105,10 @@ interface Source {
 const sourcesOf = (config: ClusterConfig): readonly Source[] => [
   ...mirroredFoldersOf(config).flatMap(
     (volume) =>
-      volume.bound?.map(({ path }) => ({
-        folder: path,
-        volume: { ...volume, inside: `${encodePath(path.slice(1))}/` },
-      })) ?? {
+      volume.bound
+        ?.map(({ path }) => path)
+        .concat(volume.hasHomes ? ['/home'] : [])
+        .map((folder) => ({ folder, volume: { ...volume, inside: `${encodePath(folder.slice(1))}/` } })) ?? {
         folder: volume.folder,
         volume,
       },

@@ -153,6 +153,8 @@ export interface ServiceConfig {
   readonly syncOptions?: readonly SyncOptions[];
   /** The folders that the file itself names under `sync:`. */
   readonly syncEntries?: readonly { readonly folder: string; readonly place: Place }[];
+  /** Where `sync:` has `/home/*`. */
+  readonly homes?: Place | undefined;
   /** Volumes that are mounted only on the node with the address, and mirrored block by block. Their folders are not in `sync`. */
   readonly mirrored?: readonly MirroredFolder[] | undefined;
   /** Folders of `sync` whose volume is set up, so that the next apply can move their files onto it. */

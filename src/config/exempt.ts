@@ -4,6 +4,7 @@ import path from 'node:path';
 import { addressesOf, type ClusterConfig } from './cluster-config.ts';
 import { pairIn, primitivesIn, templatesIn } from './configuration-rules/configuration-rule.ts';
 import { writtenFoldersOf } from './mirrored-folders.ts';
+import { allHomes } from './volume-config.ts';
 
 export interface Exempt {
   /** As in relais.yaml: paths and names of packages, both with `*`, and the word `firewall`. */
@@ -33,6 +34,7 @@ export const exemptOf = ({ mayDiffer = [], services, pacemaker }: ClusterConfig)
     ...mountPointsOf(pacemaker),
     ...services.flatMap((service) => [
       ...writtenFoldersOf(service).filter((folder) => !folder.startsWith('/srv/volumes/')),
+      ...(service.homes ? [allHomes] : []),
       ...(service.databases ?? []).flatMap(({ backups }) => backups?.folder ?? []),
     ]),
   ],

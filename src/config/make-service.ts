@@ -36,6 +36,7 @@ import type { FileContent } from './schema/file-schema.ts';
 import { makeMigrate } from './schema/migrate-schema.ts';
 import type { SiteConfig } from './site-config.ts';
 import { writtenFolder } from './site-names.ts';
+import { allHomes } from './volume-config.ts';
 import { valueAt } from './yaml-path.ts';
 import type { YamlText } from './yaml-text.ts';
 
@@ -55,7 +56,13 @@ export const makeService = (
   );
   if (address === undefined) return undefined;
   const server = withOncePrograms(makeServer(service, nodes, yaml, file, at), backends);
-  const folders = copiedFolders(service.sync?.map(pathOf), server);
+  const entries = service.sync?.map((one, n) => ({ folder: pathOf(one), place: yaml.valuePlace([...at, 'sync', n]) }));
+  const syncEntries = entries?.filter(({ folder }) => folder !== allHomes);
+  const homes = entries?.find(({ folder }) => folder === allHomes)?.place;
+  const folders = copiedFolders(
+    syncEntries?.map(({ folder }) => folder),
+    server,
+  );
   const stacks = [...siteStacksOf(name, service, yaml, file).values()].map(({ backend }) => backend);
   const volumes = [{ name, server }, ...stacks].flatMap((each) => syncedOf(each.name, each.server?.compose));
   const excepted = [{ name, server }, ...stacks].flatMap((each) => exceptedOf(each.name, each.server?.compose));
@@ -68,7 +75,8 @@ export const makeService = (
     tls: makeTls(service.tls, file, yaml.keyPlace([...at, 'tls'])),
     sync: volumes.length === 0 ? folders : [...new Set([...(folders ?? []), ...volumes])],
     syncOptions: syncOptionsOf(joinOptions([...optionsOf(service.sync), ...excepted]), server),
-    syncEntries: service.sync?.map((one, n) => ({ folder: pathOf(one), place: yaml.valuePlace([...at, 'sync', n]) })),
+    syncEntries,
+    ...(homes && { homes }),
     ...makeDataAndWork(service, { name, server, backends }, (...below) => yaml.keyPlace([...at, ...below])),
     replaces: service.replaces,
     place: yaml.keyPlace(at),

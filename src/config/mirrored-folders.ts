@@ -1,7 +1,8 @@
 /** Decides which folders are on a mirrored volume. */
+import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
 import type { ClusterConfig, ServiceConfig } from './cluster-config.ts';
 import { volumesFolder } from './stack-names.ts';
-import type { MirroredFolder } from './volume-config.ts';
+import { allHomes, type MirroredFolder } from './volume-config.ts';
 
 export const mirroredFoldersOf = ({
   services,
@@ -64,11 +65,32 @@ export const withBoundFolders = (config: ClusterConfig): ClusterConfig => {
       const { except = [], keepDays } = syncOptions.find(({ folder }) => folder === path) ?? {};
       return { path, except, keepDays };
     });
-    const volume = { name, folder: volumesFolder(name), bound, place: syncEntries?.[0]?.place ?? service.place };
+    const place = syncEntries?.[0]?.place ?? service.place;
+    const volume = {
+      name,
+      folder: volumesFolder(name),
+      bound,
+      place,
+      ...(service.homes && { hasHomes: true as const }),
+    };
     return { ...service, mirrored: [volume], sync: sync.filter((folder) => !paths.includes(folder)) };
   };
   return { ...config, services: config.services.map(withOwn) };
 };
+
+/** Syncthing would need a process for each person, and a volume is made only for a folder that the file names. */
+export const homesWithoutVolume = (config: ClusterConfig): readonly Diagnostic[] =>
+  config.services.flatMap((service) => {
+    if (service.homes === undefined || config.nodes.length < 2 || boundFoldersOf(service).length > 0) return [];
+    const isAlone = (service.sync ?? []).length === 0 && whyNoMirror(config) === undefined;
+    return fault('config/homes-without-volume', {
+      place: service.homes,
+      message: `${allHomes} needs a mirrored volume, and ${service.name} has none for its folders.`,
+      remedy: isAlone
+        ? 'Name one folder beside it, such as one of these homes, or /var/mail.'
+        : 'Name each home instead, such as /home/anna.',
+    });
+  });
 
 /** Their volumes do not get these folders yet. Syncthing goes on with them, but for those of root. */
 export const withCopiedFolders = (

@@ -10,6 +10,7 @@ import { configurationRules } from './configuration-rules/configuration-rule-lis
 import { corosyncTogether } from './corosync-together.ts';
 import { inspect } from './inspect.ts';
 import { makeConfig } from './make-config.ts';
+import { homesWithoutVolume } from './mirrored-folders.ts';
 import { type GivenAddresses, readOutline, withGiven } from './read-outline.ts';
 import { withTypingFaults } from './typed-text.ts';
 import { readYaml } from './yaml-text.ts';
@@ -54,7 +55,7 @@ const readWhole = (text: string, file: string, given: GivenAddresses | undefined
   if (content === undefined || pacemaker === undefined) return { diagnostics: abridged(found) };
   // Paths in the file start at its real place. Messages name it as the user did.
   const config = { ...makeConfig(content, pacemaker, yaml, path.resolve(cwd, file)), file };
-  const diagnostics = inOrder([...found, ...corosyncTogether(config, yaml.keyPlace)]);
+  const diagnostics = inOrder([...found, ...corosyncTogether(config, yaml.keyPlace), ...homesWithoutVolume(config)]);
   return diagnostics.some(isFault)
     ? { faulty: config, diagnostics: abridged(diagnostics) }
     : { config, diagnostics: inOrder([...diagnostics, ...failoverHidden(config)]) };

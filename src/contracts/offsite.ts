@@ -45,6 +45,8 @@ export const settingsSchema = z.object({
   addresses: texts,
   servicesWithFiles: texts,
   folders: z.array(sentFolderSchema).readonly(),
+  /** With `/home/*`. The settings in a snapshot have its homes among the folders. */
+  volumeOfHomes: z.string().optional(),
   keepDays: z.int(),
   /** Sites have their own account and Valkey unless relais.yaml says otherwise. Absent in backups from before that. */
   hasSiteDefaults: z.literal(true).optional(),

@@ -16,10 +16,12 @@ export const settingsSchema = z.object({
   /** Where it is mounted, on the node that has `address`. */
   folder: z.string(),
   address: z.string(),
-  /** These three are for the volume of a service. */
+  /** These four are for the volume of a service. */
   folders: z.array(boundFolderSchema).readonly().optional(),
   moreAddresses: z.array(z.string()).optional(),
   hasWebServer: z.boolean().optional(),
+  /** With `/home/*`: the paths of `mayDiffer:`. */
+  homesExcept: z.array(z.string()).optional(),
   /** DRBD's port in the tunnel, its minor number, and the number of the queue in which answers wait. */
   number: z.int(),
   /** `end` is 1 or 2. `ends` are the addresses in the tunnel, this node's first. */

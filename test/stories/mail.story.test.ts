@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import { expect } from 'vitest';
 import { askSite, doDuring, type Office, type Task } from '../support/staff.ts';
 import { lookUntil } from './look-until.ts';
-import { limitMs, writeFiles } from './scene.ts';
+import { limitMs } from './scene.ts';
 import type { Site } from './site.ts';
 import { type StoryEvent, tell } from './story.ts';
 
@@ -90,15 +90,30 @@ const powerCut: StoryEvent = {
   },
 };
 
-const newAccount: StoryEvent = {
-  name: 'a new account',
+/** Nobody types relais for them. Dave becomes an admin, and Erik goes. */
+const newAccounts: StoryEvent = {
+  name: 'new accounts',
   happen: async (scene) => {
-    const [{ on, remedyFor, relais }, { active }] = [scene.admin, await scene.roles()];
-    await on(active, 'useradd --create-home carla; echo carla:carla-pass1 | chpasswd');
-    expect(await remedyFor('These homes are not replicated')).toContain('under sync:');
-    const text = readFileSync(path.join(scene.folder, 'relais.yaml'), 'utf8');
-    writeFiles(scene.folder, { 'relais.yaml': text.replace(/^( +- )\/home\/ben\b/m, '$1/home/carla\n$&') });
-    await relais('apply', '--yes');
+    const office = { ip: scene.network.addresses[0], folder: path.dirname(scene.folder) };
+    const [{ on, relais }, { active, spare }] = [scene.admin, await scene.roles()];
+    const awaitOutput = (node: string, script: string, output: string): Promise<void> =>
+      lookUntil(async () => expect((await on(node, script)).trim()).toBe(output), limitMs);
+    const listMounted = 'cd /home; for each in *; do ! mountpoint -q $each || echo $each; done | xargs';
+    await on(active, 'for each in carla dave erik; do useradd -m $each; echo $each:$each-pass1 | chpasswd; done');
+    await awaitOutput(active, listMounted, 'anna ben carla dave erik');
+    await on(active, 'echo kept >/home/dave/notes; usermod -aG sudo dave; userdel erik');
+    await awaitOutput(active, `${listMounted}; cat /home/dave/notes`, 'anna ben carla\nkept');
+
+    await imap(office, 'carla', '', '-X', 'CREATE Filed');
+    const isThere = await append('carla', 'Filed')(office, 'first');
+    await awaitOutput(spare, 'getent shadow carla | grep -c "[$]" || true', '1');
+    await relais('backup', 'now');
+    const about = 'cat /var/lib/relais-offsite/about/about.json 2>/dev/null || true';
+    const sent = (await Promise.all([on(active, about), on(spare, about)])).filter(Boolean);
+    expect(sent.flatMap((text) => Object.keys(JSON.parse(text).volumes))).toContain('/home/carla');
+    await scene.inLab('power', 'off', active);
+    await lookUntil(async () => expect(await isThere(office)).toBe(true), limitMs);
+    await scene.powerOn(active);
   },
 };
 
@@ -119,4 +134,4 @@ const behind: StoryEvent = {
   },
 };
 
-tell(site, [oneServer, twin, powerCut, newAccount, behind]);
+tell(site, [oneServer, twin, powerCut, newAccounts, behind]);

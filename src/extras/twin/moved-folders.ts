@@ -146,12 +146,12 @@ const isWrittenByRoot = (folder: DataFolder, server: RunningServer): boolean => 
 const hasOtherOwners = ({ path }: DataFolder, { folders }: RunningServer): boolean =>
   folders.folders.some((each) => each.owner !== 'root' && each.path.startsWith(`${path}/`));
 
-/** A package's folder is about its machine, such as `cloud` of cloud-init, unless its server logs people in. */
+/** A package's folder is about its machine, such as `cloud` of cloud-init, unless its server has clients. */
 const isStateOfRoot = ({ path }: DataFolder, server: RunningServer): boolean => {
   const [name = '', ...inner] = path.split('/').slice(3);
   if (inner.length > 0 || /^(relais|before-copy)/.test(name)) return false;
   const isIts = (packageName: string): boolean => packageName.includes(name.toLowerCase());
-  if (server.logins.servers.some((each) => isIts(each.package))) return true;
+  if ([...server.logins.servers.map((each) => each.package), ...server.logins.listeners].some(isIts)) return true;
   if (server.logins.packaged.includes(path) || server.packages.installed.some(isIts)) return false;
   return unitsOfRoot(server).length > 0 || server.jobs.some((job) => job.package === undefined && isOfRoot(job));
 };

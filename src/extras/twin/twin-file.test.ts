@@ -379,6 +379,14 @@ it('replicates the folders of a program that runs as root, however old, also if 
   expect(movedFolders(serverOf({ folders })).synced).toEqual([]);
 });
 
+it('replicates the state of a packaged server of root, but not that of a VPN', () => {
+  const server = serverOf({
+    folders: ['cups', 'tailscale', 'cloud'].map((name) => folderOf(`/var/lib/${name}`)),
+    logins: ['cups-daemon', 'tailscale'].map((name) => ['listener', name]),
+  });
+  expect(movedFolders(server).synced.map(({ path }) => path)).toEqual(['/var/lib/cups']);
+});
+
 const officeWith = (program: string): RunningServer =>
   serverOf({
     logins: [['server', program, `${program}-core`]],

@@ -5,11 +5,13 @@ import { splitBrainComment } from '../../config/accept.ts';
 import { isDoorWord } from '../../config/door.ts';
 import { doorLine } from '../../config/new-file.ts';
 import { backupsComment, notifyLine } from '../../config/upkeep-lines.ts';
+import { allHomes } from '../../config/volume-config.ts';
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
 import { databaseLine } from '../../subjects/database-engines.ts';
 import { whyNotBackedUp } from '../../subjects/offsite/offsite-schema.ts';
 import { sizeText, titles } from './describe-server.ts';
 import type { FetchedStack } from './fetch-stacks.ts';
+import { hasLogins } from './homes.ts';
 import type { DatabaseServer } from './look/data.ts';
 import type { PossibleJob } from './look/jobs.ts';
 import { accountsForClients, type MovedFolders, movedFolders } from './moved-folders.ts';
@@ -105,6 +107,7 @@ export const twinFile = (server: RunningServer, findings: readonly Diagnostic[],
     ...databaseLines(engines, databases, stacks, arbiter),
     ...(isDoorWord(address) ? [] : sshLines(server)),
     ...syncLines(movedFolders(server), accounts),
+    ...(arbiter === undefined ? [] : homesLines(server)),
     ...movedJobLines(movedJobs(server)),
     ...(sites === undefined ? [] : siteLines(sites, server, confs, stacks, accounts)),
     ...jobLines(findings.filter(({ code, remedy }) => isSettled(code) && !remedy.startsWith(becomesJob))),
@@ -248,6 +251,11 @@ const syncLines = ({ synced }: MovedFolders, accounts: SiteAccounts): readonly s
           return line(6, `- ${entry}`, `of ${owner}, ${sizeText(bytes)} in ${files} files`);
         }),
       ];
+
+const homesLines = (server: RunningServer): readonly string[] =>
+  hasLogins(server) && movedFolders(server).synced.length > 0
+    ? [line(6, `- ${allHomes}`, 'the homes of later accounts with a password')]
+    : [];
 
 /** A copy gives these jobs a condition: see facts/setup/job-conditions.ts. */
 export const isSettled = (code: string): boolean => code === 'twin/cron-job' || code === 'twin/timer';

@@ -9,7 +9,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from unittest.mock import patch
 
-from relais.offsite import volumes
+from relais.offsite import folders, volumes
 from relais.offsite.clean import needless
 from relais.offsite.folders import look_at_files, present_folders
 from relais.offsite.programs import Refused
@@ -52,6 +52,14 @@ class Volumes(unittest.TestCase):
         self.assertEqual(volumes.send_volumes(120, first).volumes, first)
         self.state["written"] = 2
         self.assertEqual(volumes.send_volumes(140, first).volumes[self.path]["id"], "id2")
+
+    def test_later_homes_are_sent_with_their_volume(self):
+        (noted := self.top / "var/lib/relais-volumes/web/folders").parent.mkdir(parents=True)
+        noted.write_text("/home/admin/Maildir\n/home/anna\n/home/carla\n/var/mail\n")
+        listed = {"path": "/home/anna", "kind": "mirrored", "volume": "web", "except": ["cache"]}
+        with patch.dict(SETTINGS, folders=[listed], volumeOfHomes="web"), patch.object(folders, "ROOT", str(self.top)):
+            sent = folders.mirrored_folders()
+        self.assertEqual(sent, [listed, {"path": "/home/carla", "kind": "mirrored", "volume": "web"}])
 
     def test_a_restore_knows_the_owner_by_name_though_the_sender_has_its_number_for_another_account(self):
         with patch.object(volumes, "read_owner", lambda _: {"user": ["daemon", "802"]}):

@@ -2,6 +2,7 @@
 import { command, script, withTimeout } from '../../command/command.ts';
 import type { ClusterConfig, NodeConfig, OffsiteConfig } from '../../config/cluster-config.ts';
 import { arbiterHost } from '../../config/cluster-config.ts';
+import { mirroredFoldersOf } from '../../config/mirrored-folders.ts';
 import type { OffsiteSettings } from '../../contracts/offsite.ts';
 import type { Element } from '../../plan/element.ts';
 import type { Step } from '../../plan/step.ts';
@@ -116,6 +117,7 @@ const settingsOf = (
           : [],
       ),
     ),
+    volumeOfHomes: mirroredFoldersOf(config).find(({ hasHomes }) => hasHomes)?.name,
     engine: enginesOf(config)[0]?.name,
     secondEngine: enginesOf(config)[1]?.name,
     backupsFolder: backupsOf(config)?.settings.folder,

@@ -73,7 +73,7 @@ export const describeLeft = (
     },
     homes: {
       message: `These homes are not replicated, though those of other people are, so their mail and files would be missing on ${host}: ${list}.`,
-      remedy: `Add them under sync: in ${file}, and apply. If each node should have its own, add them under mayDiffer:.`,
+      remedy: `Add them under sync: in ${file}, and apply. With a mirrored volume, /home/* stands for all, also for later ones. If each node should have its own, add them under mayDiffer:.`,
     },
     failed: {
       message: `${host} could not take these changes of ${serving}: ${list}.`,

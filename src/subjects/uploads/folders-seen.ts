@@ -65,7 +65,7 @@ export const readFolders = ({ stdout }: Pick<CommandResult, 'stdout'>): FoldersS
   const texts = new Map(of('configuration').map(([user = '', hex = '']) => [user, Buffer.from(hex, 'hex').toString()]));
   const deviceIds = new Map(of('certificate').map(([user = '', body = '']) => [user, deviceIdOf(pemOf(body))]));
   return {
-    folders: new Map(of('folder').map(([path = '', ...words]) => [path, readFolder(words)])),
+    folders: new Map(of('folder').map(([path = '', ...words]) => [path, readFolder(path, words)])),
     users: usersOf('user'),
     unitUsers: new Map(of('unit').map(([unit = '', user = '']) => [unit, user])),
     copies: new Map(
@@ -86,12 +86,13 @@ export const readFolders = ({ stdout }: Pick<CommandResult, 'stdout'>): FoldersS
 
 const pemOf = (body: string): string => `-----BEGIN CERTIFICATE-----\n${body}\n-----END CERTIFICATE-----\n`;
 
-const readFolder = (words: readonly string[]): FolderSeen => {
+const readFolder = (path: string, words: readonly string[]): FolderSeen => {
   const [kind = '', user = '', group = '', mode = '', content, mark, disk, data] = words;
   return {
     kind: kind === 'absent' || kind === 'folder' || kind === 'link' ? kind : 'other',
     ...{ user, group, mode: Number.parseInt(mode, 8) || 0 },
-    isFilled: content === 'filled',
+    // It stays root's without mail, too. Another empty folder of root goes to the user of its program.
+    isFilled: content === 'filled' || (path === '/var/mail' && kind === 'folder'),
     isMarked: mark === 'marked',
     isUnmounted: disk === 'unmounted',
     hasDatabase: data === 'database',

@@ -2,16 +2,17 @@
 import * as z from 'zod';
 import { textOf } from '../../config/grammar/grammar.ts';
 import { described } from '../../config/schema/fields.ts';
+import { allHomes } from '../../config/volume-config.ts';
 import { whyNotCopied } from './folder-rules.ts';
 
 /** The nodes are asked whether it is a folder, and who owns it. */
-const folder = () =>
+const folder = (...others: readonly string[]) =>
   textOf({
     code: 'config/bad-synced-folder',
     why: (text) =>
-      !/^(\/[\w][\w.-]*)+$/.test(text) || text.length > 200
-        ? 'is not the whole path of a folder such as /var/www/uploads'
-        : whyNotCopied(text),
+      (/^(\/[\w][\w.-]*)+$/.test(text) && text.length <= 200) || others.includes(text)
+        ? whyNotCopied(text)
+        : 'is not the whole path of a folder such as /var/www/uploads',
     pattern: '^/[^/]+',
     remedy: 'Write the path on the nodes of the folder into which the program writes: /var/www/uploads.',
   });
@@ -72,10 +73,10 @@ const longForm = z.strictObject({
 
 export const syncSchema = described(
   z
-    .array(z.union([folder(), longForm]))
+    .array(z.union([folder(allHomes), longForm]))
     .min(1)
     .max(200),
-  'Folders on the nodes into which programs write, such as uploads. By default, they are on a mirrored volume, so the other node has each write before the visitor has an answer. Folders of database servers are not allowed.',
+  'Folders on the nodes into which programs write, such as uploads. By default, they are on a mirrored volume, so the other node has each write before the visitor has an answer. /home/* stands for the home of each account that has a password and no sudo, also of later ones. Folders of database servers are not allowed.',
   ['/var/www/uploads'],
 );
 

@@ -37,6 +37,29 @@ services:
 
 const placesOf = ({ services: [web] }: ClusterConfig) => ({ volume: boundFoldersOf(web ?? {}), syncthing: web?.sync });
 
+describe('/home/* under sync:', () => {
+  const read = (top: string, sync: string) =>
+    readConfig(
+      `cluster: mail\n${top}\nfencing: none\nservices: { web: { address: 192.0.2.10/24, sync: [${sync}] } }`,
+      'relais.yaml',
+    );
+
+  it('is no folder of its own', () => {
+    const { config } = read(usual, '/home/*, /var/mail');
+    expect(config?.services[0]?.mirrored).toMatchObject([{ hasHomes: true, bound: [{ path: '/var/mail' }] }]);
+  });
+
+  it.each([
+    [usual, '/home/*', 'Name one folder beside it'],
+    [accepted, '/home/*, /var/mail', 'Name each home instead'],
+    [twoNodes, '/home/*', 'Name each home instead'],
+    [usual, '/home, /home/*', 'Write it only once'],
+  ])('is refused with %j and %s', (top, sync, remedy) => {
+    const { config, diagnostics } = read(top, sync);
+    expect([config, diagnostics.at(-1)?.remedy]).toEqual([undefined, expect.stringContaining(remedy)]);
+  });
+});
+
 describe('the folders of a service', () => {
   it.each([
     ['two nodes and an arbiter', usual, 'volume', []],

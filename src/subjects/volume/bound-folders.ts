@@ -81,7 +81,7 @@ exec ${volumeProgram} adopt "$2"`;
 const longMs = 48 * 3_600_000;
 
 const volumeChange = (
-  { name, bound = [], service, place: origin }: ReturnType<typeof mirroredFoldersOf>[number],
+  { name, bound = [], hasHomes, service, place: origin }: ReturnType<typeof mirroredFoldersOf>[number],
   { actual, appliedOn }: Compared,
 ): readonly Change[] => {
   const nodes = [...actual.keys()];
@@ -90,8 +90,8 @@ const volumeChange = (
   const isIn = (path: string, place: VolumeElement['dataIn']): boolean =>
     ofFolder(actual, path).some(({ dataIn }) => dataIn === place);
   const moving = bound.filter(({ path, isCopied }) => (isCopied ? !isApplied(path) : !isIn(path, 'volume')));
-  const dropped = appliedFolders(nodes.map(appliedOn), name).filter((path) =>
-    bound.every((each) => each.path !== path),
+  const dropped = appliedFolders(nodes.map(appliedOn), name).filter(
+    (path) => bound.every((each) => each.path !== path) && !(hasHomes && /^\/home\/[^/]+$/.test(path)),
   );
   if (moving.length + dropped.length === 0) return [];
   const stepsOf = (wave: Wave, title: string, run: ReturnType<typeof command>): readonly Step[] =>

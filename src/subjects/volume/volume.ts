@@ -128,7 +128,7 @@ const elementsOf = (config: ClusterConfig, node: NodeConfig): readonly Element[]
   return [
     ...programFiles(config, node, { volume: entryPoint('volume.commands') }),
     file('/etc/relais/ports/volumes.nft', tunnelRules),
-    ...folders.flatMap(({ name, folder, bound, service, place: origin }): readonly Element[] => {
+    ...folders.flatMap(({ name, folder, bound, hasHomes, service, place: origin }): readonly Element[] => {
       const settings: VolumeSettings = {
         ...{ node: node.name, peer: other.name, folder, address: service.address.ip, number: volumeNumber(name) },
         ...(bound && {
@@ -136,6 +136,11 @@ const elementsOf = (config: ClusterConfig, node: NodeConfig): readonly Element[]
           moreAddresses: service.moreAddresses.map(({ ip }) => ip),
           hasWebServer: (service.server?.sites ?? []).length > 0,
         }),
+        // They come after the first round, which decides whose files count.
+        ...(hasHomes &&
+          !bound?.some(({ isCopied }) => isCopied) && {
+            homesExcept: config.mayDiffer?.filter((each) => each.startsWith('/')) ?? [],
+          }),
         tunnel: { end, ends: [tunnelEnd(end), tunnelEnd(3 - end)], other: other.address, port: tunnelPort },
         keys: keysFolder(config),
         arbiter: { address: config.arbiter?.address ?? '', port: storePort(config) },

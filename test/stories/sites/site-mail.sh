@@ -14,6 +14,8 @@ printf 'Subject: welcome\r\n\r\n' >/tmp/welcome
 curl -fsSk -u anna:anna-pass1 imaps://localhost -X 'CREATE Filed'
 curl -fsSk -u anna:anna-pass1 imaps://localhost/Filed -T /tmp/welcome
 
+rm -f /var/mail/*
+
 mkdir /var/lib/visits /srv/badges
 echo old | tee /var/lib/visits/first >/srv/badges/first
 touch -d '1 year ago' /var/lib/visits/first /srv/badges/first

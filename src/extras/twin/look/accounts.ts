@@ -43,12 +43,18 @@ export const accounts = lookBy('accounts', programText(import.meta.url, './accou
 interface Logins {
   /** Programs that listen as root, and work as the account that logs in. */
   readonly servers: readonly { readonly name: string; readonly package: string }[];
+  /** The packages of the other programs of root that have clients on other machines. */
+  readonly listeners: readonly string[];
   /** The folders directly in /var/lib that packages brought. */
   readonly packaged: readonly string[];
 }
 
 /** They only link to PAM, or are for the admins of one machine. */
 const ofMachine = /^(sshd|systemd|apache2|nginx)/;
+
+/** Their state is the identity of one machine, or its measurements. */
+const agents =
+  /^(tailscale|zerotier|netbird|openvpn|strongswan|bacula|bareos|urbackup|munin|zabbix|nagios|icinga|monit|check-mk|netdata|puppet|salt|webmin|cockpit|corosync|pacemaker|pcs|nfs|rpcbind)/;
 
 export const logins = defineFact<Logins>({
   name: 'logins',
@@ -57,6 +63,7 @@ export const logins = defineFact<Logins>({
     const rows = readRows(stdout);
     return {
       servers: rows('server', 2).flatMap(([name = '', of = '']) => (ofMachine.test(name) ? [] : { name, package: of })),
+      listeners: rows('listener', 1).flatMap(([name = '']) => (ofMachine.test(name) || agents.test(name) ? [] : name)),
       packaged: rows('packaged', 1).map(([path = '']) => path),
     };
   },

@@ -50,8 +50,11 @@ for my $path (map { $$_{sessions} // () } @pools) {
     my @stat = lstat $path;
     part($path, @stat) if -d _;
 }
-for (@folders) { row('folder', @$_{qw(path user group mode files bytes newest running)}) if $$_{files} || $$_{id} }
+for (@folders) { row('folder', @$_{qw(path user group mode files bytes newest running)}) if is_used($_) }
 row('incomplete') if time > $end;
+
+# The first mail may still come.
+sub is_used { my ($about) = @_; return $$about{files} || $$about{id} || $$about{path} eq '/var/mail' }
 
 # The data of MariaDB or PostgreSQL, moved to a larger disk: the database replicates them.
 sub is_database { my ($path) = @_; return -e "$path/ibdata1" && -d "$path/mysql" || -e "$path/PG_VERSION" }

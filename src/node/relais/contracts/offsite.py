@@ -51,6 +51,7 @@ class Settings(TypedDict):
     addresses: list[str]
     servicesWithFiles: list[str]
     folders: list[SentFolder]
+    volumeOfHomes: NotRequired[str]
     keepDays: int
     hasSiteDefaults: NotRequired[Literal[True]]
     engine: NotRequired[str]

@@ -33,6 +33,7 @@ class Settings(TypedDict):
     folders: NotRequired[list[BoundFolder]]
     moreAddresses: NotRequired[list[str]]
     hasWebServer: NotRequired[bool]
+    homesExcept: NotRequired[list[str]]
     number: int
     tunnel: SettingsTunnel
     keys: str

@@ -78,8 +78,12 @@ def find_drift(host: str) -> Iterator[Trouble]:
     """The list is out of date on a node that has lost the address."""
     if glob.glob(address_started("*")):
         for node, left in json.loads(read_or_empty(f"{SETUP}/left") or "{}").items():
-            alert = f"{node} has not taken changes that were made on {host}, such as {left[0]['keys'][0]}. {MORE}"
-            yield Trouble(f"drift {node}", alert)
+            example = left[0]["keys"][0]
+            if left[0]["why"] == "homes":
+                yield Trouble(f"homes {node}", f"{example} of {host} is not replicated to {node}. {MORE}")
+            else:
+                alert = f"{node} has not taken changes that were made on {host}, such as {example}. {MORE}"
+                yield Trouble(f"drift {node}", alert)
 
 
 def find_table_troubles(host: str) -> Iterator[Trouble]:

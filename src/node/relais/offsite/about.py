@@ -6,7 +6,7 @@ import re
 import shutil
 
 from relais.offsite.disk import read_existing, read_record, stats
-from relais.offsite.folders import FilesState
+from relais.offsite.folders import FilesState, list_folders
 from relais.offsite.formats import About, Places, SqliteCopy
 from relais.offsite.programs import Refused, call
 from relais.offsite.restic import ACCESS, restic
@@ -22,11 +22,13 @@ def describe_machine(files: FilesState, copies: dict[str, SqliteCopy], places: P
     installed_at = [each.st_mtime_ns for each in stats("/var/lib/dpkg/status")]
     is_same = before.get("installedAt") == installed_at
     volumes = places["volumes"]
-    real = {each["path"]: os.path.realpath(each["path"]) for each in SETTINGS["folders"]}
+    settings = SETTINGS.copy()
+    settings["folders"] = list_folders()
+    real = {each["path"]: os.path.realpath(each["path"]) for each in settings["folders"]}
     release = dict(re.findall(r'^(\w+)="?([^"\n]*)', read_existing("/etc/os-release"), re.M))
     return {
         "format": 1,
-        "settings": SETTINGS,
+        "settings": settings,
         "store": ACCESS.store,
         "debian": release.get("VERSION_ID", ""),
         "architecture": os.uname().machine,

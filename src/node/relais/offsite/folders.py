@@ -116,7 +116,17 @@ def present_folders() -> list[SentFolder]:
 
 def mirrored_folders() -> list[SentFolder]:
     """Their live files are never read: see volumes.py."""
-    return [each for each in SETTINGS.get("folders", []) if each.get("kind") == "mirrored"]
+    return [each for each in list_folders() if each.get("kind") == "mirrored"]
+
+
+def list_folders() -> list[SentFolder]:
+    """With the homes that `/home/*` has brought onto a volume since the last apply."""
+    folders = SETTINGS.get("folders", [])
+    if (name := SETTINGS.get("volumeOfHomes")) is None:
+        return folders
+    homes = re.findall(r"(?m)^/home/[^/\n]+$", read_existing(f"{ROOT}/var/lib/relais-volumes/{name}/folders"))
+    further = sorted(set(homes) - {each["path"] for each in folders})
+    return [*folders, *(SentFolder(path=path, kind="mirrored", volume=name) for path in further)]
 
 
 def excepted(folder: SentFolder) -> list[str]:

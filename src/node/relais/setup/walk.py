@@ -32,6 +32,8 @@ class Walk:
             *(made["path"] for made in applied.get("made", {}).values() if "path" in made),
             # Docker's data from before `relais adopt`.
             *(path for each in matching("/var/lib/relais-stacks/*.folders") for path in text_of(each).splitlines()),
+            # The homes of `/home/*` are in no settings.
+            *(path for each in matching("/var/lib/relais-volumes/*/folders") for path in text_of(each).splitlines()),
             *(path.replace(r"\040", " ") for path in mounts),
         }
         patterns = [settings["ofMachine"], OF_RELAIS, *map(fnmatch.translate, settings["mayDiffer"])]

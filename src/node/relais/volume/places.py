@@ -4,11 +4,12 @@ import json
 import os
 from contextlib import AbstractContextManager
 
-from relais.contracts.volume import Settings, State
+from relais.contracts.volume import BoundFolder, Settings, State
 from relais.system.files import read_json, read_text
 from relais.system.locks import locked
 from relais.system.paths import VOLUMES
 from relais.system.process import Failed
+from relais.volume.homes import list_further_homes
 
 HOME = "/var/lib/relais-volumes"
 # The texts of the mark `muted`, with which no answer leaves.
@@ -22,8 +23,6 @@ class Volume:
             raise Failed(f"This node has no volume {name}.")
         self.settings: Settings = json.loads(text)
         self.node, self.peer, self.folder = self.settings["node"], self.settings["peer"], self.settings["folder"]
-        # For the volume of a service. A stack's has none.
-        self.bound = self.settings.get("folders", [])
         # For DRBD and the device mapper.
         self.resource, self.device = f"relais-{name}", f"/dev/drbd{self.settings['number']}"
         self.home, self.run = f"{HOME}/{name}", f"{VOLUMES}/{name}"
@@ -37,6 +36,11 @@ class Volume:
         # While a snapshot begins, and no write passes.
         self.suspended_file = f"{self.run}/suspended"
         os.makedirs(self.run, mode=0o700, exist_ok=True)
+
+    @property
+    def bound(self) -> list[BoundFolder]:
+        """For the volume of a service. A stack's has none."""
+        return [*self.settings.get("folders", []), *list_further_homes(self.settings)]
 
     def lock(self, what: str, *, waits: bool = True) -> AbstractContextManager[None]:
         return locked(f"{self.run}/{what}.lock", waits=waits)

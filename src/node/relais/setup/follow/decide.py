@@ -5,7 +5,8 @@ import re
 from collections.abc import Collection, Iterator, Mapping
 from typing import NamedTuple
 
-from relais.setup.follow.state import PEOPLE, State
+from relais.setup.follow.state import State
+from relais.system.accounts import PEOPLE
 
 # The agreed value of a key that the nodes never had in the same way, such as a file of their images.
 NEVER = "never the same"

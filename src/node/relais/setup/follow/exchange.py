@@ -125,7 +125,7 @@ def send(settings: Settings) -> None:
                 if link.receive()["isReady"]:
                     state = state or look.read()
                     left[node] = serve(link, state, node, address, settings)
-                    if homes := look.list_forgotten_homes(state):
+                    if homes := look.list_forgotten_homes():
                         left[node].append(Left(why="homes", keys=homes, detail=""))
                     continue
         except OSError as error:

@@ -22,6 +22,7 @@ from relais.setup.follow import logins
 from relais.setup.machine import ROOT, matching, read, text_of
 from relais.setup.marks import files_in
 from relais.setup.walk import PROGRAMS_AND_PAGES, Walk
+from relais.system.accounts import PEOPLE, find_admins, list_homes, read_rows
 
 Entry = tuple[str, os.stat_result]
 # Values by their keys. None: the node that serves has removed that.
@@ -32,8 +33,6 @@ HOME = "/var/lib/relais/setup"
 ANY_VERSION = "installed"
 # In all folders with programs. Each is looked at twice a minute.
 MOST_NAMES = 10_000
-# login.defs(5)
-PEOPLE = range(1000, 60_000)
 UNITS = "/etc/systemd/system"
 # A change of one of these may change the state, too.
 LISTS = ("/var/lib/dpkg/status", "/var/lib/relais/applied.json", "/etc/passwd", "/etc/shadow", "/etc/group")
@@ -61,26 +60,16 @@ class Look:
 
     def __init__(self, settings: Settings) -> None:
         self.settings, self.walk = settings, Walk(json.loads(read("/etc/relais/setup.json")))
-        self.groups = {int(row[2]): (row[0], row[3].split(",")) for row in read_rows("/etc/group")}
-        self.admins = self.find_admins()
+        self.groups = {int(row[2]): (row[0], row[3].split(",")) for row in read_rows(f"{ROOT}/etc/group")}
+        self.admins = find_admins(ROOT)
         self.accounts = list(self.list_accounts())
         self.etc = settings_entries(self.walk)
         self.programs = list(self.list_programs())
         self.keys = [f"{each.home}/.ssh/authorized_keys" for each in self.accounts if each.number in PEOPLE]
 
-    def find_admins(self) -> logins.Admins:
-        admins = {name for group, members in self.groups.values() if group == "sudo" for name in members}
-        rules = "\n".join(map(text_of, matching("/etc/sudoers", "/etc/sudoers.d/*")))
-        admins.update(re.findall(r"(?m)^([\w.-]+)\s.*\bALL\s*$", rules))
-        return {
-            name: [group for at, (group, members) in self.groups.items() if name in members or at == int(first)]
-            for name, _, number, first, *_ in read_rows("/etc/passwd")
-            if int(number) == 0 or name in admins
-        }
-
     def list_accounts(self) -> Iterator[Account]:
         """Without the admins: a mistake would lock them out of both nodes."""
-        for name, _, number, group, _, home, shell in read_rows("/etc/passwd"):
+        for name, _, number, group, _, home, shell in read_rows(f"{ROOT}/etc/passwd"):
             if name not in self.admins and not re.match(r"compose-|relais(-|$)", name):
                 yield Account(name, int(number), int(group), home, shell)
 
@@ -127,15 +116,15 @@ class Look:
         skipped = sorted({*self.walk.skipped, *origin["machine"], *origin["bound"]})
         return State(debian=about_machine()["debian"], values=values, skipped=skipped, numbers=numbers)
 
-    def list_forgotten_homes(self, state: State) -> list[str]:
+    def list_forgotten_homes(self) -> list[str]:
         """If the home of one person with a password is replicated, a server such as Dovecot works in those of all."""
-        homes = [each.home for each in self.accounts if f"password:{each.name}" in state["values"]]
-        if self.walk.skipped.isdisjoint(homes):
+        homes = list_homes(ROOT)
+        if self.walk.skipped.isdisjoint(homes) or "/home/*" in self.walk.skipped:
             return []
         # relais twin replicates only the folders in the home of somebody who may be an admin.
         above = {os.path.dirname(path) for path in self.walk.skipped}
         homes = [each for each in homes if each not in above and not exists(f"{each}/.ssh/authorized_keys")]
-        return [each for each in homes if each.startswith("/home/") and exists(each) and self.walk.counts(each)]
+        return [each for each in homes if exists(each) and self.walk.counts(each)]
 
     def list_versions(self) -> dict[str, str]:
         """The packages of one source are upgraded together."""
@@ -146,7 +135,7 @@ class Look:
         return {row["Package"]: ANY_VERSION if sources[row["Package"]] in held else row["Version"] for row in rows}
 
     def describe_accounts(self) -> Iterator[tuple[str, str]]:
-        hashes = {row[0]: row[1] for row in read_rows("/etc/shadow")}
+        hashes = {row[0]: row[1] for row in read_rows(f"{ROOT}/etc/shadow")}
         names = {each.name for each in self.accounts}
         for name, number, group, home, shell in self.accounts:
             yield f"account:{name}", f"{self.groups.get(group, ('nogroup',))[0]}:{home}:{shell}"
@@ -167,10 +156,6 @@ def is_enabled_by_hand(link: str) -> bool:
         return False
     unit = re.sub(r"@.*", "@.service", os.path.basename(link))
     return bool(re.search(r"(?m)^(User=(?!root$).|DynamicUser=(yes|true))", text_of(f"/lib/systemd/system/{unit}")))
-
-
-def read_rows(path: str) -> list[list[str]]:
-    return [line.split(":") for line in text_of(path).splitlines() if ":" in line and line[0] not in "+-#"]
 
 
 def exists(path: str) -> bool:

@@ -12,8 +12,9 @@ from typing import TypedDict
 from relais.contracts.follow import Settings
 from relais.setup.carry import keep_files
 from relais.setup.follow import logins, packages
-from relais.setup.follow.state import HOME, PEOPLE, UNITS, Look, State, Wanted, exists, is_plain, named
+from relais.setup.follow.state import HOME, UNITS, Look, State, Wanted, exists, is_plain, named
 from relais.setup.walk import PROGRAMS_AND_PAGES
+from relais.system.accounts import PEOPLE
 from relais.system.files import read_json, read_text, remove, write_file
 from relais.system.output import log
 from relais.system.paths import PROGRAMS

@@ -192,7 +192,8 @@ def is_serving(volume: Volume) -> bool:
 
 
 def list_unbound(folders: Collection[BoundFolder]) -> list[str]:
-    return [path for each in folders if mounts.state_of(path := each["path"]) != mounts.BOUND and os.path.isdir(path)]
+    states = mounts.read_states(each["path"] for each in folders)
+    return [path for path, state in states.items() if state != mounts.BOUND and os.path.isdir(path)]
 
 
 def list_dropped(volume: Volume) -> list[str]:

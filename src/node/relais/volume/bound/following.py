@@ -16,20 +16,26 @@ from relais.volume.rsync import copy_changing_files, copy_files, measure
 
 # A request that outlasts this finds its folder read-only. A folder moves only once, so it may be longer than in a move.
 PATIENCE_S = 20
+# For the homes of `/home/*`, which come and go at any time, and into which no page writes.
+HOMES_PATIENCE_S = 1
 
 
 @contextmanager
-def visitors_held(volume: Volume) -> Iterator[None]:
+def visitors_held(volume: Volume, paths: Collection[str]) -> Iterator[None]:
     """Has the lock `folders`. Raises Failed if the address has left meanwhile."""
     # After `relais twin`, they come to the node's own address until the DNS is changed.
     ports = ["80", "443"] if volume.settings.get("hasWebServer") else []
     visitors = Visitors([*folders.addresses_of(volume), *ports], f"volume{volume.settings['number']}")
+    listed = {each["path"] for each in volume.settings.get("folders", [])}
+    are_homes = "homesExcept" in volume.settings and all(
+        path.startswith("/home/") and path not in listed for path in paths
+    )
     with ExitStack() as stack:
         stack.callback(visitors.release)
         if not os.path.exists(folders.mark_of(volume)):
             visitors.end_keep_alive()
             if visitors.hold(has_moved=False):
-                visitors.finish_requests(PATIENCE_S)
+                visitors.finish_requests(HOMES_PATIENCE_S if are_homes else PATIENCE_S)
         stack.enter_context(volume.lock("folders"))
         if not volume.is_mounted() or read_text(folders.mark_of(volume)) == RELEASED:
             raise Failed(f"The volume {volume.name} has left this node.")
@@ -59,7 +65,7 @@ def follow(volume: Volume, wanted: Collection[BoundFolder], before_pause: Callab
             copy_changing_files(plain, folders.make_draft(volume, path))
         if unbound or os.path.exists(folders.mark_of(volume)):
             before_pause()
-            with visitors_held(volume):
+            with visitors_held(volume, unbound):
                 folders.bind(volume, wanted)
                 folders.admit(volume)
 
@@ -82,7 +88,7 @@ def give_back(volume: Volume, paths: Collection[str]) -> None:
                 copy_changing_files(volume.folder + path, plain)
             finally:
                 spare.note_equal(volume, path)
-        with visitors_held(volume):
+        with visitors_held(volume, paths):
             users.pause_checks(volume)
             users.end_users(volume, list(moving), spares_logins=False)
             try:

@@ -53,7 +53,7 @@ class Keeper:
                 touch(only_copy_until(path))
                 spare.forget(volume, path)
         elif not drbd.is_suspended and not os.path.exists(volume.muted):
-            for path in (each for each in spare.list_copies(volume) if mounts.state_of(each) == mounts.BOUND):
+            for path in (each for each, state in mounts.read_states(paths).items() if state == mounts.BOUND):
                 owners.note_owner(path)
 
     def follow(self, *, is_complete: bool) -> None:

@@ -7,6 +7,7 @@ So whatever becomes of the upper one, no write for a visitor gets into the plain
 import ctypes
 import hashlib
 import os
+from collections.abc import Iterable
 from contextlib import suppress
 
 from relais.system.files import read_text
@@ -38,10 +39,19 @@ def list_mounts(process: str = "self") -> list[list[str]]:
 
 def state_of(path: str) -> int:
     """Does not touch the volume, which may be frozen. The cover is known by its options."""
-    real = os.path.join(os.path.realpath(os.path.dirname(path)), os.path.basename(path))
-    here = [each for each in list_mounts() if each[4] == real]
-    covers = {each[0] for each in here if {"ro", "nodiratime"} <= set(each[5].split(","))}
-    return BOUND if any(each[1] in covers for each in here) else COVERED if covers else PLAIN
+    return read_states([path])[path]
+
+
+def read_states(paths: Iterable[str]) -> dict[str, int]:
+    """One look for all: a server may have a folder for each of its people."""
+    mounts = list_mounts()
+    covers = {each[0]: each[4] for each in mounts if {"ro", "nodiratime"} <= set(each[5].split(","))}
+    states = dict.fromkeys(covers.values(), COVERED)
+    states |= {each[4]: BOUND for each in mounts if covers.get(each[1]) == each[4]}
+    return {
+        path: states.get(os.path.join(os.path.realpath(os.path.dirname(path)), os.path.basename(path)), PLAIN)
+        for path in paths
+    }
 
 
 def name_of(path: str) -> str:
