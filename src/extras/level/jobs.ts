@@ -1,33 +1,8 @@
 /** A cron job or a timer that is copied as it is would run on both nodes. It needs the condition of `relais twin`. */
 import { command } from '../../command/command.ts';
-import { guardedService, guardFile, guardJobs, guardProgram } from '../../facts/setup/job-conditions.ts';
+import { guardedService, guardFile, guardProgram, withCondition } from '../../facts/setup/job-conditions.ts';
 import type { Host } from '../../hosts/host.ts';
 import { guardOf } from '../twin/only-once.ts';
-
-const isProgram = (path: string): boolean => /^\/etc\/cron\.\w+ly\//.test(path);
-
-/**
- * Jobs that the other node has already stay as they are.
- * @param there the same file on the other node. @returns undefined if it can't get the condition
- */
-export const withCondition = (
-  path: string,
-  text: string,
-  there: string | undefined,
-  address: string,
-): string | undefined => {
-  if (isProgram(path)) {
-    const guarded = there === undefined || there.includes(guardFile) ? guardJobs(path, text, address) : text;
-    return guarded.includes(guardFile) || there !== undefined ? guarded : undefined;
-  }
-  // The admin has decided for each line.
-  if (there === undefined && text.includes(guardFile)) return text;
-  const known = new Set(there?.split('\n'));
-  return text
-    .split('\n')
-    .map((line) => (known.has(line) ? line : guardJobs(path, line, address)))
-    .join('\n');
-};
 
 export interface Job {
   /** The file that needs the condition. */
@@ -50,7 +25,9 @@ export const jobsWithoutCondition = async (
   const jobs: Job[] = [];
   for (const path of files) {
     const [text = '', there] = await Promise.all([textOn(source, path), textOn(target, path)]);
-    const guarded = withCondition(path, text, there, address);
+    // In a new file with a condition, the admin has decided for each line.
+    const isDecided = there === undefined && text.includes(guardFile);
+    const guarded = isDecided ? text : withCondition(path, text, there, address);
     if (guarded !== text) jobs.push({ path, text: guarded });
   }
   for (const path of services.map(guardOf))

@@ -6,9 +6,9 @@ import path from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { hasPython } from '../../../test/support/python.ts';
 import { sentProgram } from '../../command/node-package.ts';
+import { withCondition } from '../../facts/setup/job-conditions.ts';
 import type { SetupDetails } from '../../facts/setup/setup.ts';
 import { exchanged, withAddresses } from '../twin/copy/firewall.ts';
-import { withCondition } from './jobs.ts';
 import { levelPlan } from './level-plan.ts';
 
 const setup = (more: Partial<SetupDetails>): SetupDetails => ({
@@ -120,6 +120,7 @@ describe('a job', () => {
     expect(guarded('/etc/cron.d/a', `${own}0 2 * * * root send-bills\n`, own)).toBe(
       `${own}0 2 * * * root ${guard}; send-bills\n`,
     );
+    expect(guarded('/etc/cron.d/a', own.replace('1', '3'), own)).not.toContain(guard);
     expect(guarded('/etc/cron.daily/a', '#!/bin/sh\nsend\n')).toBe(`#!/bin/sh\n${guard}\nsend\n`);
     expect(guarded('/etc/cron.daily/a', '#!/bin/sh\nsave\n', '#!/bin/sh\n')).toBe('#!/bin/sh\nsave\n');
   });

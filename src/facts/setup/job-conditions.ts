@@ -53,8 +53,27 @@ const kindOf = (file: string, address: string) =>
 export const isJobFile = (file: string): boolean => kindOf(file, '') !== undefined;
 
 /** @returns the file's new text */
-export const guardJobs = (file: string, text: string, address: string): string => {
+export const guardJobs = (file: string, text: string, address: string): string =>
+  text.includes(guardFile) ? text : (withCondition(file, text, undefined, address) ?? text);
+
+/**
+ * A command that the other node runs without the condition stays as it is: it looks after its own machine. A spare decides in the same way, in
+ * setup/follow/jobs.py.
+ * @param there the same file on the other node. @returns undefined if it can't get the condition
+ */
+export const withCondition = (
+  file: string,
+  text: string,
+  there: string | undefined,
+  address: string,
+): string | undefined => {
   const kind = kindOf(file, address);
-  if (kind === undefined || text.includes(guardFile)) return text;
-  return text.replaceAll(new RegExp(kind.job, 'gm'), (_, start, command) => `${start}${kind.condition}${command}`);
+  if (kind === undefined) return text;
+  const job = new RegExp(kind.job, 'gm');
+  const onBoth = new Set([...(there ?? '').matchAll(job)].map(([, , command]) => command));
+  const guarded = text.replaceAll(job, (all, start, command) =>
+    onBoth.has(command) ? all : `${start}${kind.condition}${command}`,
+  );
+  const isUnguardedProgram = kind.condition.endsWith('\n') && !guarded.includes(guardFile);
+  return isUnguardedProgram && (there === undefined || there.includes(guardFile)) ? undefined : guarded;
 };
