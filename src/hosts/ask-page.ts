@@ -77,7 +77,8 @@ export const askPage = ({
   new Promise((resolve) => {
     const time = startOwnTime();
     const request = scheme === undefined ? askHttp : process.getBuiltinModule('node:https').request;
-    const secured = scheme === undefined ? {} : { servername: isIP(site) ? '' : site, rejectUnauthorized: false };
+    // Without `ca`, Node loads its list of authorities, which costs 50 ms.
+    const secured = scheme && { servername: isIP(site) ? '' : site, rejectUnauthorized: false, ca: [] };
     const agent = connection === 'kept' ? keeperOf(scheme ?? 'http') : false;
     const headers = { host: site, 'user-agent': 'relais' };
     const asking = request({ host: ip, port, path, agent, headers, ...secured });

@@ -1,6 +1,7 @@
 /** Backups off the site as `relais status` shows them: the key `offsite` of its JSON, and its rows. */
 
 import type { RestoreTest } from '../../contracts/offsite.ts';
+import { countText } from '../../diagnostic/count-text.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import { ageText, sizeText } from '../database/backups/backups-status.ts';
 
@@ -36,10 +37,9 @@ const testText = (test: NonNullable<OffsiteStatus['test']>): string => {
 
 /** Such as `3 min 10 s, 0 rows missing of 808,239, 300 files`. */
 export const resultText = ({ seconds, rows, missing = 0, files = 0 }: Omit<RestoreTest, 'at'>): string => {
-  const count = (number: number): string => number.toLocaleString('en');
   return [
     seconds < 60 ? `${seconds} s` : `${Math.floor(seconds / 60)} min ${seconds % 60} s`,
-    ...(rows === undefined ? [] : [`${count(missing)} rows missing of ${count(rows + missing)}`]),
-    `${count(files)} files`,
+    ...(rows === undefined ? [] : [`${countText(missing)} rows missing of ${countText(rows + missing)}`]),
+    `${countText(files)} files`,
   ].join(', ');
 };

@@ -1,14 +1,15 @@
 /** Finds visitors who are not served, although the page that relais itself asks for may be fine. */
+
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { errorLogOf } from '../../config/error-log.ts';
 import type { FullQueue, Trouble } from '../../contracts/visitors.ts';
+import { countText } from '../../diagnostic/count-text.ts';
 import { type Diagnostic, fault, warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import { joinNames } from '../../plan/impact/impact.ts';
 import { type Find, othersFirst } from '../../work/status/judged.ts';
 import type { Observed } from '../../work/status/observed.ts';
 import type { Visited } from './visitors-fact.ts';
-import { countText } from './visitors-status.ts';
 import { queuesOf, visitorsUnit, webServersOf } from './web-servers.ts';
 
 /** Errors on a node that the visitors have left say nothing about what they get now. */
@@ -126,7 +127,7 @@ export const fullQueue = (
       remedy: `${othersFirst}It may wait for something, such as a lock or another site. To see its last messages: relais logs`,
     });
   const script = workers === null || workers.script === '' ? '' : ` Most of its work is ${scriptText(workers.script)}.`;
-  const refused = refusedPerS === 0 ? effect : `${countText(refusedPerS)} more are refused`;
+  const refused = refusedPerS === 0 ? effect : `${countText(Math.ceil(refusedPerS))} more are refused`;
   return (refusedPerS > answersPerS ? fault : warning)('status/rush', {
     ...about,
     message: `More visitors come to ${names} than ${host} can serve: ${program} answers ${countText(Math.ceil(answersPerS))} requests a second, and ${refused}.${script}`,

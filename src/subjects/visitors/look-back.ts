@@ -1,8 +1,10 @@
 /** What visitors got in a past minute, for `relais why --at`: src/node/relais/visitors/look_back.py records it. */
+
 import type { MinuteRecord } from '../../contracts/look-back.ts';
+import { countText } from '../../diagnostic/count-text.ts';
 import type { LookBackPart } from '../status-part.ts';
 import { failing, fullQueue, lostIn, withoutConnections } from './findings.ts';
-import { countText, timeText, visitorRows } from './visitors-status.ts';
+import { timeText, visitorRows } from './visitors-status.ts';
 import { webServersOf } from './web-servers.ts';
 
 const ownOf = (records: readonly MinuteRecord[]) => records.filter((each) => each.kind === 'visitors');

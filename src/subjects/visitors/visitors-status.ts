@@ -1,4 +1,5 @@
 /** The visitors of the last minute, in `relais status`. */
+import { countText } from '../../diagnostic/count-text.ts';
 
 export interface VisitorsStatus {
   readonly node: string;
@@ -14,8 +15,6 @@ export interface VisitorsStatus {
   /** Nine in ten answers of programs came within this time; 0 if there were none. */
   readonly p90Ms: number;
 }
-
-export const countText = (count: number): string => count.toLocaleString('en');
 
 export const timeText = (ms: number): string => (ms < 1000 ? `${ms} ms` : `${(ms / 1000).toFixed(1)} s`);
 

@@ -3,6 +3,7 @@
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { pageOf, serversOf } from '../../config/servers.ts';
 import type { SiteConfig } from '../../config/site-config.ts';
+import { countText } from '../../diagnostic/count-text.ts';
 import { type Diagnostic, warning } from '../../diagnostic/diagnostic.ts';
 import type { Find } from '../../work/status/judged.ts';
 import type { AnswerOnNode } from './answers-fact.ts';
@@ -79,5 +80,5 @@ const differsGrossly = (one: AnswerOnNode, other: AnswerOnNode): boolean => {
 
 const describe = (answer: AnswerOnNode): string => {
   if (isRedirect(answer)) return 'a redirect';
-  return answer.bytes === undefined ? 'a page' : `a page of ${answer.bytes.toLocaleString('en')} bytes`;
+  return answer.bytes === undefined ? 'a page' : `a page of ${countText(answer.bytes)} bytes`;
 };
