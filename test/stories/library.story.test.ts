@@ -161,4 +161,20 @@ const powerCut: StoryEvent = {
   },
 };
 
-tell(site, [oneServer, twin, drill, colleague, powerCut]);
+const badUpgrade: StoryEvent = {
+  name: 'an upgrade breaks the wiki',
+  happen: async (scene) => {
+    scene.addresses = [scene.network.addresses[0]];
+    const [{ on, run, readAll }, office] = [scene.admin, atAddress(scene)];
+    const earlier = await workDuring(office, async () => {}, 100);
+    for (const node of scene.nodes) await on(node, readScript('library-changes.sh'), 'offer');
+    const { exitCode, stdout, stderr } = await run('upgrade', '--yes');
+    expect([exitCode, stdout + stderr]).toEqual([1, expect.stringMatching(/gives HTTP 500.*relais upgrade --undo/s)]);
+    await askSite(office, wiki, '/api.php', 503);
+    await readAll('upgrade', '--undo', '--yes');
+    expect(await earlier.findMissing(office)).toEqual([]);
+    for (const node of scene.nodes) expect(await on(node, describeServer)).toContain('catalog 2\n');
+  },
+};
+
+tell(site, [oneServer, twin, drill, colleague, powerCut, badUpgrade]);

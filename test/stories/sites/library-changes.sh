@@ -42,4 +42,16 @@ case $1 in
   # nginx has not read it yet.
   mistake) install_catalog 3 'deny all;' ;;
   repair) install_catalog 2 '' ;;
+  # The vendor's source offers a version whose script breaks the wiki.
+  offer)
+    mkdir -p offered/catalog/DEBIAN && cd offered
+    dpkg-query --status catalog | sed '/^Status:/d; s/^Version: .*/Version: 4/' >catalog/DEBIAN/control
+    printf '#!/bin/sh\ncd /; runuser -u postgres -- psql -qc "ALTER TABLE mediawiki.page RENAME TO book" wiki\n' \
+      >catalog/DEBIAN/postinst
+    chmod +x catalog/DEBIAN/postinst
+    dpkg-deb --build catalog catalog.deb
+    { dpkg-deb --field catalog.deb; printf 'Filename: ./catalog.deb\nSize: %s\nSHA256: %s\n' \
+      "$(stat -c %s catalog.deb)" "$(sha256sum <catalog.deb | cut -c -64)"; } >Packages
+    echo 'deb [trusted=yes] file:/var/tmp/offered ./' >/etc/apt/sources.list.d/vendor.list
+    ;;
 esac >/dev/null
