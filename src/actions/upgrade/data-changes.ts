@@ -121,6 +121,9 @@ const reload = script(
 
 const longestStartMs = 3 * 60_000;
 
+/** A program that still starts gives 502 to 504, or no answer. One that answers with 500 has started, however slow its machine is. */
+const mostErrors = 20;
+
 /** Waits until each site answers without a server error, behind the maintenance page. @throws StepFailed */
 export const startApplications = (hosts: readonly Host[], on: WorkContext, { signal }: ActionContext): Promise<void> =>
   runStep(on.report, { id: 'applications', title: 'wait until the applications answer' }, async (onLine) => {
@@ -132,12 +135,13 @@ export const startApplications = (hosts: readonly Host[], on: WorkContext, { sig
       services.some((each) => each.name === service && each.carriers.includes(name));
     for (const host of hosts)
       for (const page of on.config.services.filter(({ name }) => isCarried(name, host)).flatMap(pagesOf))
-        for (let printed = ''; ; await pause(1000)) {
+        for (let [printed, errors] = ['', 0]; ; await pause(1000)) {
           const answer = await askApplication(host, { ...page, ip: '127.0.0.1', answerMs: 60_000 });
           if (answer?.kind === 'answered' && answer.status < 500) break;
           const why = `${page.site} gives ${answer?.kind === 'answered' ? `HTTP ${answer.status}` : 'no answer'} on ${host.name}`;
           signal.throwIfAborted();
-          if (isOver()) throw new StepFailed(notAnswering(host.name, why, page.site));
+          errors = answer?.kind === 'answered' && answer.status === 500 ? errors + 1 : 0;
+          if (errors >= mostErrors || isOver()) throw new StepFailed(notAnswering(host.name, why, page.site));
           if (why !== printed) onLine(why);
           printed = why;
         }
