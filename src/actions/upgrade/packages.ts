@@ -30,24 +30,24 @@ fi
 : >"$marker"
 NEEDRESTART_MODE=a $apt --with-new-pkgs upgrade`;
 
-const lasting = (inside: string, ...names: readonly string[]): Command =>
-  withTimeout(script(aptScript(inside), ...names), 60 * 60_000);
+const lasting = (inside: string, names: readonly string[], weight?: number): Command =>
+  withTimeout(script(aptScript(inside, weight), ...names), 60 * 60_000);
 
 /** The scripts of `applications` get copies of the data. */
 export const upgradeAll = (config: ClusterConfig, applications: readonly string[]): Command =>
-  lasting(withApart(config, inStandby), ...applications);
+  lasting(withApart(config, inStandby), applications);
 
 export const download = (names: readonly string[]): Command =>
-  lasting(`${aptStart}\ndpkg --audit | grep -q . || $add --only-upgrade --download-only "$@"`, ...names);
+  lasting(`${aptStart}\ndpkg --audit | grep -q . || $add --only-upgrade --download-only "$@"`, names);
 
-/** Only these packages, whose scripts get the real data. */
+/** Only these packages, whose scripts get the real data. Visitors wait for this, so it comes first. */
 export const upgradeInPlace = (names: readonly string[]): Command =>
-  lasting(`${aptStart}\n: >"$marker"\ndpkg --configure -a && $add --only-upgrade "$@"`, ...names);
+  lasting(`${aptStart}\n: >"$marker"\ndpkg --configure -a && $add --only-upgrade "$@"`, names, 1000);
 
 export const downgrade = (config: ClusterConfig, files: readonly string[]): Command =>
   lasting(
     withApart(config, `echo yes >"$marker" && sync "$marker" && apart sh -c '${installFiles}' relais "$@"`),
-    ...files.map((file) => `${packagesFolder}/${file}`),
+    files.map((file) => `${packagesFolder}/${file}`),
   );
 
 /** @param failure gets the cause as its detail */

@@ -145,8 +145,9 @@ export const awaitApt = awaitLocks(dpkgLock.ask, lockWaitMinutes * 60);
  * Runs a script with apt in its own systemd unit, so that it continues if the connection is lost. Waits for one that already runs. Prints its output, and the
  * end of it again if it fails.
  * @param inside gets the parameters of the script. Names of variables must not be in braces, because systemd-run(1) would insert its own variables there.
+ * @param weight its share of processor and disk, where other units have 100
  */
-export const aptScript = (inside: string): string => `unit=${installUnit}
+export const aptScript = (inside: string, weight = 20): string => `unit=${installUnit}
 log=${installLog}
 while systemctl is-active --quiet "$unit"; do
   [ -n "$told" ] || { echo "waiting for the installation that is under way ($unit)"; told=yes; }
@@ -157,7 +158,7 @@ systemctl reset-failed "$unit" 2>/dev/null
 : > "$log"
 # Without a description, systemd would take the whole script for it, and complain about its lines. Visitors of a busy machine come first.
 systemd-run --quiet --wait --collect --unit="$unit" --description="Packages for relais" -p StandardOutput="append:$log" -p StandardError="append:$log" \\
-  -p CPUWeight=20 -p IOWeight=20 \\
+  -p CPUWeight=${weight} -p IOWeight=${weight} \\
   -- /bin/sh -c '${inside.replaceAll("'", "'\\''")}' relais "$@" &
 waiting=$!
 tail -n +1 -q -f --pid="$waiting" "$log" 2>/dev/null
