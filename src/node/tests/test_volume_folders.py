@@ -31,13 +31,15 @@ def read(top):
 class Homes(unittest.TestCase):
     def test_people_with_a_password_count_unless_they_are_admins_or_the_file_has_decided(self):
         top = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        names = ("anna", "listed", "club", "own", "sudoer", "wheeler", "ruled", "keyed")
+        names = ("anna", "listed", "club", "own", "sudoer", "wheeler", "ruled", "keyed", "far")
         rows = [f"{name}:x:{1000 + at}:100::/home/{name}:/bin/sh\n" for at, name in enumerate(names)]
         rows += ["daemon:x:1:1::/home/daemon:/bin/sh\n", "twice:x:1100:100::/home/sudoer:/bin/sh\n"]
         hashes = [f"{name}:{'!' if name == 'keyed' else '$y$1'}:1\n" for name in (*names, "daemon", "twice")]
         files = {"passwd": "".join(rows), "shadow": "".join(hashes), "group": "sudo:x:27:sudoer\nwheel:x:28:wheeler\n"}
         fill(top / "etc", files | {"sudoers.d/own": "%wheel ALL=(ALL) ALL\nruled ALL=(ALL) NOPASSWD: ALL\n"})
         self.enterContext(patch.object(homes, "read_homes", lambda _: accounts.list_homes(str(top))))
+        fill(top, {"mounts": "/dev/sdb /home ext4 rw 0 0\nnas:/far /home/far nfs4 rw 0 0\n"})
+        self.enterContext(patch.object(homes, "MOUNTS", str(top / "mounts")))
         settings = {"folders": [{"path": "/home/listed"}, {"path": "/home/club/data"}]}
         self.assertEqual(homes.list_further_homes(settings), [])
         further = homes.list_further_homes(settings | {"homesExcept": ["/home/o*"]})

@@ -28,7 +28,7 @@ my %left_out = map { ("/var/lib/$_" => 1) } qw(
     apache2 tpm2-tss emacsen-common polkit upower geoclue saned wtmpdb sddm rtkit avahi-autoipd nfs mlocate plocate
     clamav relais-offsite relais-offsite-sqlite relais-wal relais-trial relais-docker relais-docker-work
 );
-my ($files, @folders) = (0);
+my @folders;
 # The programs of a person are folders in a home.
 for my $root (glob '/var/www /srv /opt /home/* /root /usr/local /var/lib /data /app /apps /var/vmail /var/mail') {
     next if -l $root || $file_system{$root};
@@ -50,11 +50,9 @@ for my $path (map { $$_{sessions} // () } @pools) {
     my @stat = lstat $path;
     part($path, @stat) if -d _;
 }
-for (@folders) { row('folder', @$_{qw(path user group mode files bytes newest running)}) if is_used($_) }
+my @used = grep { $$_{files} || $$_{id} || $$_{path} eq '/var/mail' } @folders;
+row('folder', @$_{qw(path user group mode files bytes newest running)}) for @used;
 row('incomplete') if time > $end;
-
-# The first mail may still come.
-sub is_used { my ($about) = @_; return $$about{files} || $$about{id} || $$about{path} eq '/var/mail' }
 
 # The data of MariaDB or PostgreSQL, moved to a larger disk: the database replicates them.
 sub is_database { my ($path) = @_; return -e "$path/ibdata1" && -d "$path/mysql" || -e "$path/PG_VERSION" }
@@ -86,7 +84,6 @@ sub part {
 
 sub count {
     my ($path, $about, @stat) = @_;
-    $files++;
     $$about{files}++;
     $$about{bytes} += $stat[7];
     $$about{newest} = $stat[9] if $stat[9] > $$about{newest};
