@@ -1,7 +1,7 @@
 import { defineConfig } from 'vitest/config';
 import { LongestFirst } from './test/longest-first.ts';
 
-// The tests import the package for the nodes. Its compiled files stay out of the source.
+// The tests import the package for the nodes.
 process.env.PYTHONPATH = `${import.meta.dirname}/src/node`;
 process.env.PYTHONDONTWRITEBYTECODE = '1';
 
@@ -39,6 +39,7 @@ const quickDisks = { RELAIS_LAB_FLUSH: process.env.RELAIS_LAB_FLUSH ?? 'no' };
 // hosts and stories: all that needs lab hosts. test/ledger.tsv has their last results.
 export default defineConfig({
   test: {
+    globalSetup: 'test/quick-python.ts',
     sequence: { sequencer: LongestFirst },
     projects: [
       { test: { ...withLong, name: 'pure' } },
