@@ -81,7 +81,7 @@ read -r code <&3
 exit "\${code:-1}"
 `;
 
-/** Like a kernel, it starts before all services, and no shutdown stops it before the last process. */
+/** Like a kernel, it starts before all services, gets the processor before visitors do, and no shutdown stops it before the last process. */
 const unit = `# Made by relais lab
 [Unit]
 Description=Second kernel of this lab host, for DRBD
@@ -95,6 +95,7 @@ ExecStartPre=${folder}/prepare
 ExecStart=${folder}/daemon
 SyslogIdentifier=lab-kernel
 Nice=-15
+CPUWeight=1000
 LimitCORE=0
 TimeoutStopSec=5
 

@@ -39,6 +39,8 @@ def serve(host: wire.Connection) -> None:
 # ---- Commands ----
 def run(host: wire.Connection, words: list[str]) -> int:
     """Passes the output on as it comes. Kills the command when the host hangs up."""
+    # Debian's programs start these after a look at the kernel, and a start takes long here.
+    words[0] = {"drbdadm": "/lib/drbd/drbdadm-84", "drbdsetup": "/lib/drbd/drbdsetup-84"}.get(words[0], words[0])
     outputs = {kind: os.pipe() for kind in (wire.STDOUT, wire.STDERR)}
     kinds = {reading: kind for kind, (reading, _) in outputs.items()}
     try:
