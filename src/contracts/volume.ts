@@ -63,7 +63,7 @@ export const stateSchema = z.object({
   size: z.number(),
   free: z.number().nullable(),
   outOfSync: z.number(),
-  /** Bytes since its disk was attached. The backups see by it whether anything has changed. */
+  /** The time of the last write to its image. The backups see by it whether anything has changed. */
   written: z.number().optional(),
   /** Answers of its programs do not leave this node. */
   isHolding: z.boolean(),

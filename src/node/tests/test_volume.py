@@ -147,7 +147,7 @@ class Events(unittest.TestCase):
             "peer-device name:r conn-name:peer volume:0 replication:Off peer-disk:DUnknown out-of-sync:5",
             "-",
         ]
-        wanted = Drbd("Primary", "Connecting", "UpToDate", "Unknown", "DUnknown", True, 2 << 20, 3072, 5120)
+        wanted = Drbd("Primary", "Connecting", "UpToDate", "Unknown", "DUnknown", True, 2 << 20, 5120)
         for seed in range(20):
             shuffle = random.Random(seed).sample
             words = [line.split() for line in shuffle(lines, len(lines))]

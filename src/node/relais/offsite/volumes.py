@@ -22,7 +22,7 @@ from relais.offsite.state import HOME, ROOT, SETTINGS
 from relais.system.files import read_text
 from relais.system.paths import VOLUMES
 
-# DRBD's count begins again when it attaches its disk, and might reach the same number.
+# A file system with coarse times might hide a write.
 AGAIN_S = 3600
 # The time of a file can reach the disk before its content does, above all with mmap(2).
 RECENT_S = 120

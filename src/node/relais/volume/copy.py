@@ -30,6 +30,8 @@ class Copy:
         # The arbiter's last failure.
         self.error = ""
         self.asked: tuple[object, float] = (None, 0)
+        # All that the last look at the record has judged.
+        self.judged: object = None
         self.counted: tuple[int, float] = (0, 0)
         self.connected_at = 0.0
         # Of the file system, while it is mounted: its free bytes, and the size of the device that it fills.
@@ -79,11 +81,12 @@ class Copy:
 
     # ---- The record ----
     def ask_soon(self) -> None:
-        self.asked = (None, 0)
+        self.asked, self.judged = (None, 0), None
 
     def follow(self, drbd: Drbd) -> None:
         now, sight = time.monotonic(), (drbd[:6], self.wanted_size, self.volume.is_mounted())
-        has_writes = drbd.written != self.counted[0] and now > self.counted[1] + COUNT_S
+        written = disks.read_last_write(self.volume)
+        has_writes = written != self.counted[0] and now > self.counted[1] + COUNT_S
         is_settled = len(self.own.record.complete) == 2 and sight == self.asked[0] and not has_writes
         if now < self.asked[1] + (ASK_AGAIN_S if self.error else ASK_S if is_settled else 0):
             return
@@ -102,12 +105,15 @@ class Copy:
             os.close(os.open(self.checked_mark, os.O_CREAT, 0o600))
             self.is_checked = True
         if has_writes:
-            self.counted = (drbd.written, now)
+            self.counted = (written, now)
             self.count()
-        # Only a state that is newer than the record may change it.
-        drbd = read_drbd(self.volume)
-        self.follow_recovery(drbd)
-        self.update(stored, drbd)
+        rest = (sight, stored.record, self.own._replace(generation=0))
+        if (drbd, rest) != self.judged:
+            # Only a state that is newer than the record may change it.
+            drbd = read_drbd(self.volume)
+            self.follow_recovery(drbd)
+            self.update(stored, drbd)
+            self.judged = (drbd, rest)
 
     def count(self) -> None:
         """The number on the disk is never the lower one, unless the disk has lost what it had."""

@@ -1,6 +1,7 @@
 """The block devices below DRBD: a preallocated file, its loop device, and the device mapper, which takes snapshots."""
 
 import os
+import shlex
 import shutil
 import time
 from collections.abc import Iterator
@@ -30,6 +31,13 @@ def mapped_name(volume: Volume, part: str) -> str:
 
 def mapped_device(volume: Volume, part: str) -> str:
     return f"/dev/mapper/{mapped_name(volume, part)}"
+
+
+def read_last_write(volume: Volume) -> int:
+    """In microseconds. The loop device sets this time with each write, and it takes no program to read it."""
+    with suppress(FileNotFoundError):
+        return os.stat(image_of(volume, "data")).st_mtime_ns // 1000
+    return 0
 
 
 def allocate(path: str, size: int) -> None:
@@ -114,14 +122,7 @@ def snapshot(volume: Volume) -> Iterator[str]:
         allocate(changes, max(256 * MIB, os.path.getsize(path) // 8 // MIB * MIB))
         with volume.lock("table"):
             loop, sectors = attach_loop(path), mapped_size(volume) // SECTOR
-            table = f"0 {sectors} snapshot {loop} {attach_loop(changes)} N 64"
-            # Writes wait meanwhile. If this process is killed, the watcher resumes them.
-            touch(volume.suspended_file)
-            try:
-                run("dmsetup", "suspend", volume.resource)
-                run("dmsetup", "create", name, "--table", table)
-            finally:
-                resume(volume)
+            create_suspended(volume, name, f"0 {sectors} snapshot {loop} {attach_loop(changes)} N 64")
         yield mapped_device(volume, "snapshot")
         if "Invalid" in run("dmsetup", "status", name):
             raise Failed(f"More than an eighth of the volume {volume.name} has changed while it was read.")
@@ -129,8 +130,16 @@ def snapshot(volume: Volume) -> Iterator[str]:
         end_snapshot(volume)
 
 
-def resume(volume: Volume) -> None:
-    run("dmsetup", "resume", volume.resource)
+def create_suspended(volume: Volume, name: str, table: str) -> None:
+    """Visitors' writes wait meanwhile, so it must not have the low priority of a backup.
+
+    After a failure, the mark stays, and the watcher resumes them.
+    """
+    suspend, resume = (shlex.join(["dmsetup", verb, volume.resource]) for verb in ("suspend", "resume"))
+    create = shlex.join(["dmsetup", "create", name, "--table", table])
+    scope = ("--scope", "--quiet", "--collect", "--property=CPUWeight=1000", f"--description=Snapshot of {volume.name}")
+    touch(volume.suspended_file)
+    run("systemd-run", *scope, "sh", "-c", f"if {suspend} && {create}; then {resume}; else {resume}; exit 1; fi")
     remove(volume.suspended_file)
 
 
@@ -140,7 +149,8 @@ def keep_resumed(volume: Volume) -> None:
         if os.path.exists(volume.suspended_file):
             with suppress(OSError), volume.lock("table"):
                 if os.path.exists(volume.suspended_file):
-                    resume(volume)
+                    run("dmsetup", "resume", volume.resource)
+                    remove(volume.suspended_file)
         time.sleep(1)
 
 

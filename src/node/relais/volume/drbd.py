@@ -28,9 +28,8 @@ class Drbd(NamedTuple):
     peer_disk: str = ""
     # Writes wait until the other node's copy is known to be outdated.
     is_suspended: bool = False
-    # Bytes. `written` counts since the disk was attached.
+    # Bytes.
     size: int = 0
-    written: int = 0
     out_of_sync: int = 0
 
     def is_connected(self) -> bool:
@@ -58,7 +57,6 @@ def parse_events(text: str) -> Drbd:
         peer_disk=values.get("peer-device peer-disk", ""),
         is_suspended=values.get("resource suspended", "no") != "no",
         size=1024 * int(values.get("device size", 0)),
-        written=1024 * int(values.get("device written", 0)),
         out_of_sync=1024 * int(values.get("peer-device out-of-sync", 0)),
     )
 

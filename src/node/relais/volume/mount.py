@@ -1,12 +1,13 @@
 """Takes and releases a volume. Both are safe to repeat."""
 
+import fcntl
 import os
 import stat
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 
-from relais.system.files import read_text, remove, sync_path, touch, write_file
+from relais.system.files import read_text, remove, touch, write_file
 from relais.system.output import log
 from relais.system.process import Failed, run, succeeds
 from relais.system.waiting import wait_until
@@ -19,6 +20,7 @@ from relais.volume.places import RELEASED, Volume
 # data=journal keeps the order of all writes, so to a program a takeover is a kill -9.
 OPTIONS = "noatime,nodev,data=journal,journal_async_commit,commit=1,errors=remount-ro"
 PATIENCE_S = 10
+EXT4_IOC_CHECKPOINT = 0x4004662B
 
 
 def take(volume: Volume, room: int = 0) -> None:
@@ -110,6 +112,16 @@ def unmount(volume: Volume) -> None:
 
 
 # ---- A copy for backups and trials ----
+def empty_journal(volume: Volume) -> None:
+    """Each snapshot and each takeover would replay all of it. Writes wait for the checkpoint, but not for the sync."""
+    run("sync", "--file-system", volume.folder)
+    folder = os.open(volume.folder, os.O_RDONLY | os.O_DIRECTORY)
+    try:
+        fcntl.ioctl(folder, EXT4_IOC_CHECKPOINT, bytes(4))
+    finally:
+        os.close(folder)
+
+
 @contextmanager
 def mounted_snapshot(volume: Volume, folder: str) -> Iterator[None]:
     """Shows this node's copy as it is now, on either node. Changes in `folder` are discarded."""
@@ -119,7 +131,7 @@ def mounted_snapshot(volume: Volume, folder: str) -> Iterator[None]:
         if state is None or not state["isComplete"] or not is_current:
             raise Failed(f"This node may lack the newest data of {volume.folder}.")
         if volume.is_mounted():
-            sync_path(volume.folder)
+            empty_journal(volume)
         with disks.snapshot(volume) as device:
             disks.show_snapshot(volume, device, folder)
             yield

@@ -2,6 +2,7 @@
 
 import glob
 import json
+import math
 import os
 import select
 import signal
@@ -29,6 +30,8 @@ from relais.volume.hold import Hold
 from relais.volume.places import CUT_OFF, RELEASED, Volume
 
 LOOK_S, BUSY_S = 2, 0.5
+# DRBD's state is read after each of its events. While all is well, otherwise only in case one is lost.
+READ_S = 30
 # Corosync may wait 4 s for the arbiter's vote.
 NO_QUORUM_S = 5
 # Another node may miss a change of an attribute: docs/decisions/address.md
@@ -42,6 +45,7 @@ class Watcher:
         self.keeper = Keeper(volume) if volume.bound else None
         self.quorum: Quorum | None = None
         self.events: Process | None = None
+        self.read_at = -math.inf
         self.had_peer, self.is_configured, self.is_stopping = False, False, False
         # The moment since which each condition holds.
         self.since: dict[str, float] = {}
@@ -60,13 +64,18 @@ class Watcher:
             self.look()
             events = [self.events.stdout.fileno()] if self.events and self.events.stdout else []
             members = [self.quorum.file.value] if self.quorum else []
-            is_settled = len(self.copy.own.record.complete) == 2 and self.drbd.is_connected()
             rules = [self.keeper.events] if self.keeper and self.volume.is_mounted() else []
-            ready = select.select([woken, *events, *members, *rules], [], [], LOOK_S if is_settled else BUSY_S)[0]
-            if events and events[0] in ready and not os.read(events[0], 1 << 16):
-                self.events = None
+            pause_s = LOOK_S if self.is_settled() else BUSY_S
+            ready = select.select([woken, *events, *members, *rules], [], [], pause_s)[0]
+            if events and events[0] in ready:
+                self.read_at = -math.inf
+                if not os.read(events[0], 1 << 16):
+                    self.events = None
         if self.is_stopping or self.is_removed():
             self.stop()
+
+    def is_settled(self) -> bool:
+        return len(self.copy.own.record.complete) == 2 and self.drbd.is_connected()
 
     def is_removed(self) -> bool:
         """An apply deletes the settings before it stops this unit."""
@@ -86,7 +95,7 @@ class Watcher:
         self.report()
 
     def refresh(self) -> None:
-        self.drbd = read_drbd(self.volume)
+        self.drbd, self.read_at = read_drbd(self.volume), time.monotonic()
         may_answer = rule.may_answer(self.volume.node, self.volume.peer, self.copy.own.record, self.drbd)
         (self.hold.may_answer.set if may_answer else self.hold.may_answer.clear)()
 
@@ -104,7 +113,10 @@ class Watcher:
             if configure(self.volume) and read_drbd(self.volume).connection not in ("", "StandAlone"):
                 drbdadm(self.volume, "adjust")
             self.is_configured = True
-        self.refresh()
+        # A new size is no event.
+        is_known = self.is_settled() and self.drbd.size >= self.copy.own.record.size and not self.errors
+        if not is_known or time.monotonic() > self.read_at + READ_S:
+            self.refresh()
         # DRBD gives up a disk after an error. It is tried again each minute.
         is_time = self.lasts("diskless", holds=self.drbd.disk == "Diskless") > 60
         if self.drbd.disk == "" or is_time:
@@ -205,7 +217,7 @@ class Watcher:
             "size": drbd.size,
             "free": self.copy.free if is_mounted else None,
             "outOfSync": drbd.out_of_sync,
-            "written": drbd.written,
+            "written": disks.read_last_write(volume),
             "isHolding": is_mounted and is_holding,
             "arbiterError": self.copy.error,
             "error": (self.hold.error if is_mounted else "") or next(iter(self.errors.values()), ""),
@@ -226,6 +238,7 @@ class Watcher:
         with ThreadPoolExecutor(1) as pool:
             done = pool.submit(work)
             while not wait([done], BUSY_S).done:
+                self.read_at = -math.inf
                 for part in (self.keep_attached, self.follow_members, self.follow_record, self.end_suspension):
                     with suppress(OSError):
                         part()
