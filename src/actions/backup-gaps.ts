@@ -1,5 +1,6 @@
 /** Names the parts that a backup does not hold, and those that did not come back from one. */
 
+import { countText } from '../diagnostic/count-text.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import { writtenFoldersOf } from '../config/mirrored-folders.ts';
 import { type Diagnostic, fault, note } from '../diagnostic/diagnostic.ts';
@@ -51,10 +52,10 @@ export const describeGaps = (what: string, { missing, rights }: Kept): readonly 
 
 /** Says which numbers no new row gets, so that an invoice of a lost order does not come to stand below another one. */
 export const describeNumbers = ({ table, from, to, isKnown }: LostNumbers): string => {
-  const range = `${from.toLocaleString('en')} to ${to.toLocaleString('en')}`;
+  const range = `${countText(from)} to ${countText(to)}`;
   if (isKnown && from === to)
-    return `${visible(table)}: the row with the number ${to.toLocaleString('en')} is missing or was never written. No new row gets this number.`;
+    return `${visible(table)}: the row with the number ${countText(to)} is missing or was never written. No new row gets this number.`;
   return isKnown
     ? `${visible(table)}: rows with the numbers ${range} are missing or were never written. No new row gets these numbers.`
-    : `${visible(table)}: rows that were entered after the backup are missing. They had numbers from ${from.toLocaleString('en')} on; new rows begin after ${to.toLocaleString('en')}.`;
+    : `${visible(table)}: rows that were entered after the backup are missing. They had numbers from ${countText(from)} on; new rows begin after ${countText(to)}.`;
 };

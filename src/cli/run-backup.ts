@@ -1,5 +1,6 @@
 /** Prints the backups of the database, has one made, and asks before something comes back from one. */
 
+import { countText } from '../diagnostic/count-text.ts';
 import { type BackedUp, backedUpIn } from '../actions/backed-up.ts';
 import { backUpNow, type FoundBackup, failed, listBackups, withoutCluster } from '../actions/backup.ts';
 import { describeNumbers } from '../actions/backup-gaps.ts';
@@ -158,8 +159,8 @@ const trialText = ({ backup, newer, moment, tables }: Trial, into: string | unde
   const names = tables.map(({ database, table }) => visible(`${database}.${table}`));
   const width = Math.max(0, ...names.map((name) => name.length));
   const rows = tables.map(({ rows: then, rowsNow }, index) => {
-    const now = rowsNow === null ? 'not there now' : `${rowsNow.toLocaleString('en')} now`;
-    return `  ${(names[index] ?? '').padEnd(width)}  ${(then ?? 0).toLocaleString('en').padStart(12)} rows, ${now}\n`;
+    const now = rowsNow === null ? 'not there now' : `${countText(rowsNow)} now`;
+    return `  ${(names[index] ?? '').padEnd(width)}  ${countText(then ?? 0).padStart(12)} rows, ${now}\n`;
   });
   const lost =
     into === undefined && tables.some(({ rowsNow }) => rowsNow !== null)

@@ -107,7 +107,8 @@ const powerCut: StoryEvent = {
 const snapshotKilled: StoryEvent = {
   name: 'a snapshot is killed',
   happen: async (scene) => {
-    const kill = `mkdir -p /run/fake; printf '#!/bin/sh\\n[ "$1" = create ] || exec %s "$@"\\nkill -9 $PPID\\n' "$(command -v dmsetup)" >/run/fake/dmsetup
+    const kill = `mkdir -p /run/fake; printf '#!/bin/sh\\n[ "$1" = create ] || exec %s "$@"\\n' "$(command -v dmsetup)" >/run/fake/dmsetup
+      echo 'kill -9 $(cut -d " " -f 4 /proc/$PPID/stat) $PPID' >>/run/fake/dmsetup
       chmod +x /run/fake/dmsetup; systemctl kill --kill-whom=main --signal=STOP relais-volume-web
       PATH=/run/fake:$PATH /usr/local/lib/relais/volume snapshot web /run/fake/snapshot </dev/null
       dmsetup info relais-web; systemctl kill --kill-whom=main --signal=KILL relais-volume-web`;

@@ -1,5 +1,6 @@
 /** The texts of `relais restore` before its question, and at its end. */
 
+import { countText } from '../../diagnostic/count-text.ts';
 import path from 'node:path';
 import { quote } from '../../command/quote.ts';
 import { adviseRecords, delegationOf } from '../../config/dns-records.ts';
@@ -87,7 +88,7 @@ const momentRows = (
     '',
     `${about.settings.cluster}, from ${store.name}${begun === undefined ? '' : ' (continues an earlier run)'}`,
     ...databases.map((text) => row('database', text)),
-    row('files', `as of ${files.time}: ${about.count.toLocaleString('en')} files, ${sizeText(about.bytes)}`),
+    row('files', `as of ${files.time}: ${countText(about.count)} files, ${sizeText(about.bytes)}`),
     ...Object.keys(about.emptied).map((folder) => row('', `${folder} was empty then: its last files come back`)),
     ...volumesLeftOut(about).map(({ message }) => row('', message)),
     row('missing', whatIsMissing(found)),
