@@ -1,8 +1,8 @@
 /** Names the parts that a backup does not hold, and those that did not come back from one. */
 
-import { countText } from '../diagnostic/count-text.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import { writtenFoldersOf } from '../config/mirrored-folders.ts';
+import { countText } from '../diagnostic/count-text.ts';
 import { type Diagnostic, fault, note } from '../diagnostic/diagnostic.ts';
 import { visible } from '../diagnostic/text-width.ts';
 import type { Kept, LostNumbers } from '../subjects/database/backups/backup-commands.ts';

@@ -1,11 +1,11 @@
 /** Prints the backups of the database, has one made, and asks before something comes back from one. */
 
-import { countText } from '../diagnostic/count-text.ts';
 import { type BackedUp, backedUpIn } from '../actions/backed-up.ts';
 import { backUpNow, type FoundBackup, failed, listBackups, withoutCluster } from '../actions/backup.ts';
 import { describeNumbers } from '../actions/backup-gaps.ts';
 import { restoreBackup, type Trial } from '../actions/restore-backup.ts';
 import type { Moment, Moments, Span } from '../contracts/offsite.ts';
+import { countText } from '../diagnostic/count-text.ts';
 import { visible } from '../diagnostic/text-width.ts';
 import { sizeText } from '../subjects/database/backups/backups-status.ts';
 import type { CliContext } from './cli-context.ts';

@@ -1,6 +1,7 @@
 /** Runs `relais files`: lists the files that were deleted or replaced in a replicated folder, and restores them. */
-import { countText } from '../diagnostic/count-text.ts';
+
 import { type FoundFiles, restoreFiles } from '../actions/files.ts';
+import { countText } from '../diagnostic/count-text.ts';
 import { isFault } from '../diagnostic/diagnostic.ts';
 import { visible } from '../diagnostic/text-width.ts';
 import { type KeptFile, printPath } from '../subjects/program-data/deleted-files.ts';
@@ -98,8 +99,7 @@ const headline = (found: FoundFiles, kinds: readonly KeptFile['kind'][]): string
 const lineOf = ({ kind, time, bytes, path }: KeptFile): string =>
   `${new Date(time * 1000).toISOString().slice(0, 19)}Z  ${kind.padEnd(8)}  ${String(bytes).padStart(11)}  ${visible(printPath(path))}`;
 
-const count = (number: number, what: string): string =>
-  `${countText(number)} ${what}${number === 1 ? '' : 's'}`;
+const count = (number: number, what: string): string => `${countText(number)} ${what}${number === 1 ? '' : 's'}`;
 
 const asJson = (found: FoundFiles, restored?: number): string =>
   `${JSON.stringify(

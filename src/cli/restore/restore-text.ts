@@ -1,11 +1,11 @@
 /** The texts of `relais restore` before its question, and at its end. */
 
-import { countText } from '../../diagnostic/count-text.ts';
 import path from 'node:path';
 import { quote } from '../../command/quote.ts';
 import { adviseRecords, delegationOf } from '../../config/dns-records.ts';
 import { visitedAt } from '../../config/door.ts';
 import type { Found } from '../../contracts/restore.ts';
+import { countText } from '../../diagnostic/count-text.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import { variablesFor } from '../../extras/restore/admin-folder.ts';
 import type { Prepared } from '../../extras/restore/prepare-restore.ts';
